@@ -20,7 +20,8 @@ final class IntakeCommand extends Noun {
       @Option(
               names = "--vendor",
               required = true,
-              description = "postgresql, or h2 for development.")
+              description =
+                  "postgresql, postgresql-plain (YugabyteDB, CockroachDB), or h2 for development.")
           String vendor,
       @Option(
               names = "--schema",

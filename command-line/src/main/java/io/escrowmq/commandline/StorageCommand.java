@@ -22,7 +22,11 @@ final class StorageCommand extends Noun {
 
     @Mixin private Script script = new Script();
 
-    @Option(names = "--vendor", required = true, description = "postgresql, mariadb or h2.")
+    @Option(
+        names = "--vendor",
+        required = true,
+        description =
+            "postgresql, postgresql-plain (YugabyteDB, CockroachDB), mariadb (also with Galera) or h2.")
     private String vendor;
 
     @Option(
@@ -42,14 +46,11 @@ final class StorageCommand extends Noun {
     @Override
     public Integer call() {
       return script.print(() -> {
-        if (shards > 0 && !vendor.equals("postgresql")) {
-          throw new IllegalArgumentException("Servers share PostgreSQL only; leave --shards out");
-        }
         if (!Schema.vendors().contains(vendor)) {
           throw new IllegalArgumentException(
               "No tables for " + vendor + "; known are " + Schema.vendors());
         }
-        return shards > 0 ? Schema.sharedScript(schema, shards) : Schema.script(vendor);
+        return shards > 0 ? Schema.sharedScript(vendor, schema, shards) : Schema.script(vendor);
       });
     }
   }

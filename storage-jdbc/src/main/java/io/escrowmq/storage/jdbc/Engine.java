@@ -33,6 +33,7 @@ import io.escrowmq.storage.jdbc.writing.JobQueue;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.Receipts;
 import io.escrowmq.storage.jdbc.writing.Retention;
+import io.escrowmq.storage.jdbc.writing.StoreClaim;
 import io.escrowmq.storage.jdbc.writing.StoreCondition;
 import io.escrowmq.storage.jdbc.writing.TailCache;
 import io.escrowmq.storage.jdbc.writing.Watchdog;
@@ -73,12 +74,12 @@ final class Engine implements AutoCloseable {
   private Engine(
       StorageSettings settings,
       StorageContext context,
-      Connections connections,
+      StoreClaim claim,
       @Nullable StoreLock lock,
       OwnerCache cache,
       WriterSession session) {
+    this.connections = claim.connections();
     JdbcOptions options = connections.options();
-    this.connections = connections;
     this.lock = lock;
     this.cache = cache;
     this.jobs = new JobQueue(options);
@@ -103,7 +104,7 @@ final class Engine implements AutoCloseable {
             clock);
     this.maintenance = new JdbcMaintenance(readers, cache, jobs, condition, careful);
     Writer.World world = new Writer.World(condition, watchdog, time);
-    Writer work = new Writer(connections, session, cache, jobs, receipts, world);
+    Writer work = new Writer(claim, session, cache, jobs, receipts, world);
     this.writer = Thread.ofPlatform().daemon().name("jdbc-storage-writer").unstarted(work);
     this.caretaker =
         Executors.newSingleThreadScheduledExecutor(
@@ -112,7 +113,7 @@ final class Engine implements AutoCloseable {
 
   /** Opens the store; throws {@code Unavailable} if it or its database cannot be had. */
   static Engine open(StorageSettings settings, StorageContext context, Connections connections) {
-    StoreLock lock = connections.dialect().embedded() ? StoreLock.take(settings.directory()) : null;
+    StoreLock lock = connections.embedded() ? StoreLock.take(settings.directory()) : null;
     JdbcOptions options = connections.options();
     OwnerCache cache =
         new OwnerCache(
@@ -125,8 +126,8 @@ final class Engine implements AutoCloseable {
       try (Connection connection = connections.await(context.time())) {
         new Schema(connections, Schema.STORE).prepare(connection);
       }
-      WriterSession session = own(connections, cache);
-      Engine engine = new Engine(settings, context, connections, lock, cache, session);
+      StoreClaim claim = new StoreClaim(connections);
+      Engine engine = new Engine(settings, context, claim, lock, cache, own(claim, cache));
       engine.start(options.retentionIntervalMs());
       return engine;
     } catch (SQLException | RuntimeException e) {
@@ -160,7 +161,7 @@ final class Engine implements AutoCloseable {
     }
     // All shards of a cluster move the rows of one table, each its part.
     String owner = connections.shard().map(shard -> IntakeRows.ownerIn(shard.cluster())).orElse("");
-    IntakeRows rows = new IntakeRows(readers, connections.dialect(), scope, owner, time);
+    IntakeRows rows = new IntakeRows(readers, scope, owner, time);
     return Optional.of(new JdbcStoreIntake(this::submit, rows, new IntakeBell(rows, connections)));
   }
 
@@ -222,14 +223,16 @@ final class Engine implements AutoCloseable {
     }
   }
 
-  /** Waits a while for a server that is just going away. */
-  private static WriterSession own(Connections connections, OwnerCache cache) throws SQLException {
-    long attempts = 1 + connections.options().ownTimeoutMs() / OWN_PAUSE_MS;
+  /** Waits a while for a server that is just going away; by the clock that its process follows. */
+  private static WriterSession own(StoreClaim claim, OwnerCache cache) throws SQLException {
+    TimeSource real = TimeSource.system();
+    long patienceNs = TimeUnit.MILLISECONDS.toNanos(claim.connections().options().ownTimeoutMs());
+    long beganNs = real.nanos();
     while (true) {
       try {
-        return WriterSession.open(connections, cache.heads(), cache.buckets());
+        return WriterSession.open(claim, cache);
       } catch (StoreTakenOver taken) {
-        if (--attempts <= 0) {
+        if (real.nanos() - beganNs >= patienceNs) {
           throw StorageException.fatal(
               "the store is open in another server",
               "Stop that server (see the sessions named escrowmq-writer in the database), or choose"

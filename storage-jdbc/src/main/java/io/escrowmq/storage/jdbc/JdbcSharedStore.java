@@ -8,12 +8,14 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.jdbc.database.Conflicts;
 import io.escrowmq.storage.jdbc.database.Connections;
-import io.escrowmq.storage.jdbc.database.Dialect;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.Readers;
 import io.escrowmq.storage.jdbc.database.Schema;
 import io.escrowmq.storage.jdbc.database.SchemaNames;
+import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.Shard;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.PreparedBatch;
@@ -35,14 +37,10 @@ import org.slf4j.LoggerFactory;
  */
 final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister {
 
-  /** First half of the advisory lock of whoever prepares the database; spells "EMQ2". */
-  static final int TURN_LOCK = 0x454D5132;
-
   private static final Logger LOG = LoggerFactory.getLogger(JdbcSharedStore.class);
   private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** For about a minute. */
-  private static final int LOOKS = 1200;
+  private static final long TURN_NS = TimeUnit.MINUTES.toNanos(1);
 
   private final StorageSettings settings;
   private final StorageContext context;
@@ -57,7 +55,7 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     this.context = context;
     this.connections = connections;
     this.schema = schema;
-    this.clockMs = connections.dialect().clockMs();
+    this.clockMs = connections.dialect().clockMs().orElseThrow();
     this.shared = new Readers(connections);
   }
 
@@ -69,26 +67,29 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   static JdbcSharedStore connect(StorageSettings settings, StorageContext context, int shards) {
     PreparedBatch.requireKnown(settings.durability());
     JdbcOptions options = JdbcOptions.of(settings.options(), Math.max(1, shards));
-    Dialect dialect = Dialect.of(options.url());
-    if (!dialect.shareable()) {
+    Connections connections = new Connections(options);
+    if (connections.embedded()) {
       throw new IllegalArgumentException(
-          "servers cannot share a database of "
-              + dialect.vendor()
-              + ": use PostgreSQL, or set escrowmq.cluster.shards=0");
+          "servers cannot share a database of h2: use PostgreSQL or MariaDB, or set"
+              + " escrowmq.cluster.shards=0");
     }
-    Connections connections = new Connections(options, dialect, Optional.empty());
     try (Connection connection = connections.await(context.time())) {
-      String schema = connection.getSchema();
+      String schema = connections.schema(connection);
       if (schema == null) {
         throw new SQLException("the schema of the database URL does not exist", "3F000");
       }
-      Sql sql = new Sql(connection);
-      takeTurn(sql);
+      connections.dialect().requireFit(connection);
+      Optional<SessionLocks> locks = connections.dialect().locks();
+      if (locks.isPresent()) {
+        takeTurn(connection, locks.get(), context.time());
+      }
       new Schema(connections, Schema.CLUSTER).prepare(connection);
       JdbcSharedStore store = new JdbcSharedStore(settings, context, connections, schema);
-      store.compare(shards);
-      for (int shard = 0; shard < shards; shard++) {
-        store.prepare(sql, shard);
+      try {
+        store.prepare(new Sql(connection), shards);
+      } catch (SQLException | RuntimeException e) {
+        store.close();
+        throw e;
       }
       return store;
     } catch (SQLException e) {
@@ -98,13 +99,14 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
 
   /**
    * Servers that start together make what is missing one after the other: the history of the
-   * migration, and a schema even with {@code if not exists}, fail if another session makes them at
-   * the same moment. The lock ends with the connection.
+   * migration fails if another session makes it at the same moment. The lock ends with the
+   * connection.
    */
-  private static void takeTurn(Sql sql) throws SQLException {
-    int looks = 0;
-    while (!sql.isTrue("select pg_try_advisory_lock(?, hashtext(current_schema()))", TURN_LOCK)) {
-      if (++looks == LOOKS) {
+  private static void takeTurn(Connection connection, SessionLocks locks, TimeSource time)
+      throws SQLException {
+    long beganNs = time.nanos();
+    while (!locks.takeTurn(connection)) {
+      if (time.nanos() - beganNs > TURN_NS) {
         throw new SQLException("another server has been preparing it for a minute", "55P03");
       }
       LockSupport.parkNanos(PAUSE_NS);
@@ -112,11 +114,9 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   /** Parts are never taken away: who names fewer means another cluster, or made a mistake. */
-  private void compare(int wanted) {
-    int known = shards().size();
+  private void compare(int known, int wanted) {
     String others = String.join(", ", servers().stream().map(ServerState::name).toList());
     if (known > wanted) {
-      close();
       throw StorageException.refused(
           "escrowmq.cluster.shards is %s on this server, and the store has %s%s"
               .formatted(wanted, known, others.isEmpty() ? "" : ", as its servers have: " + others),
@@ -133,16 +133,34 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     }
   }
 
-  private void prepare(Sql sql, int shard) throws SQLException {
-    String name = SchemaNames.ofShard(schema, shard);
-    if (connections.options().schema() == JdbcOptions.SchemaPolicy.MIGRATE) {
-      sql.execute("create schema if not exists " + SchemaNames.quoted(name));
+  private void prepare(Sql sql, int shards) throws SQLException {
+    int known = shards().size();
+    compare(known, shards);
+    for (int shard = 0; shard < shards; shard++) {
+      String name = SchemaNames.ofShard(schema, shard);
+      if (connections.options().schema() == JdbcOptions.SchemaPolicy.MIGRATE) {
+        make(sql, "create schema if not exists " + connections.quoted(name));
+      }
+      if (shard >= known) {
+        make(
+            sql,
+            "insert into mq_lease (shard, schema_name, server, epoch, address, until_ms)"
+                + " values (?, ?, '', 0, '', 0)",
+            shard,
+            name);
+      }
     }
-    sql.update(
-        "insert into mq_lease (shard, schema_name, server, epoch, address, until_ms)"
-            + " values (?, ?, '', 0, '', 0) on conflict (shard) do nothing",
-        shard,
-        name);
+  }
+
+  /** Makes something, unless another server is just doing so. */
+  private static void make(Sql sql, String statement, Object... values) throws SQLException {
+    try {
+      int _ = Conflicts.repeated(() -> sql.update(statement, values));
+    } catch (SQLException e) {
+      if (!SqlFailure.isDuplicate(e)) {
+        throw e;
+      }
+    }
   }
 
   @Override
@@ -190,18 +208,21 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
 
   @Override
   public void announce(ServerState self, Duration timeToLive) {
-    update(
-        "insert into mq_server (server, address, http_address, takes_shards, until_ms)"
-            + " values (?, ?, ?, ?, "
+    List<Object> values =
+        List.of(
+            self.address(), self.http(), self.takesShards(), timeToLive.toMillis(), self.name());
+    String renew =
+        "update mq_server set address = ?, http_address = ?, takes_shards = ?, until_ms = "
             + clockMs
-            + " + ?) on conflict (server) do update set address = excluded.address, http_address ="
-            + " excluded.http_address, takes_shards = excluded.takes_shards, until_ms ="
-            + " excluded.until_ms",
-        self.name(),
-        self.address(),
-        self.http(),
-        self.takesShards(),
-        timeToLive.toMillis());
+            + " + ? where server = ?";
+    if (update(renew, values) == 0) {
+      update(
+          "insert into mq_server (address, http_address, takes_shards, until_ms, server)"
+              + " values (?, ?, ?, "
+              + clockMs
+              + " + ?, ?)",
+          values);
+    }
   }
 
   @Override
@@ -215,15 +236,13 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   public Optional<ShardLease> acquire(int shard, String server, Duration timeToLive) {
     String take =
         ("update mq_lease set server = ?, epoch = epoch + 1, address = '', until_ms = %1$s + ?"
-                + " where shard = ? and (server = '' or until_ms <= %1$s) returning epoch")
+                + " where shard = ? and epoch = ? and (server = '' or until_ms <= %1$s)")
             .formatted(clockMs);
-    return shared.read(sql ->
-        sql.first(
-            take,
-            row -> new ShardLease(shard, server, row.getLong(1)),
-            server,
-            timeToLive.toMillis(),
-            shard));
+    return shared
+        .read(sql ->
+            sql.first("select epoch from mq_lease where shard = ?", row -> row.getLong(1), shard))
+        .filter(epoch -> update(take, server, timeToLive.toMillis(), shard, epoch) == 1)
+        .map(epoch -> new ShardLease(shard, server, epoch + 1));
   }
 
   @Override
@@ -252,19 +271,14 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
 
   @Override
   public Storage open(ShardLease lease) {
-    return JdbcStorage.open(
-        settings,
-        context,
-        new Connections(
-            connections.options(),
-            connections.dialect(),
-            Optional.of(new Shard(SchemaNames.ofShard(schema, lease.shard()), schema, lease))));
+    Shard shard = new Shard(SchemaNames.ofShard(schema, lease.shard()), schema, lease);
+    return JdbcStorage.open(settings, context, connections.to(shard));
   }
 
   @Override
   public Tables tables(int shard) {
     return new JdbcTables(
-        shared, SchemaNames.quoted(SchemaNames.ofShard(schema, shard)) + ".mq_row");
+        shared, connections.quoted(SchemaNames.ofShard(schema, shard)) + ".mq_row");
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
 import io.escrowmq.storage.jdbc.database.Connections;
-import io.escrowmq.storage.jdbc.database.Dialect;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.Schema;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
@@ -48,8 +47,7 @@ public final class JdbcStorage extends AssembledStorage {
   }
 
   private static Connections connections(StorageSettings settings) {
-    JdbcOptions options = JdbcOptions.of(settings.options());
-    return new Connections(options, Dialect.of(options.url()), Optional.empty());
+    return new Connections(JdbcOptions.of(settings.options()));
   }
 
   /** Opens a store through these connections. */

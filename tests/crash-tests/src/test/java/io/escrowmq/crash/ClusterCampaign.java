@@ -1,26 +1,26 @@
 package io.escrowmq.crash;
 
-import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Two servers on one PostgreSQL under a mixed load: in each round one of the servers is killed or
- * stopped for longer than its lease, or the database crashes or stands still. After each fault a
+ * Two servers on one database under a mixed load, with a fault in each round. After each fault a
  * consumer group must go on with the queues of both brokers in time, and in the end nothing of what
  * was promised may be missing.
  */
 final class ClusterCampaign {
 
-  private static final int SHARDS = 2;
+  static final int SHARDS = 2;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final Path directory;
@@ -45,22 +45,43 @@ final class ClusterCampaign {
     this.seed = seed;
   }
 
-  private enum Fault {
-    KILL_SERVER,
-    STOP_SERVER,
-    CRASH_DATABASE,
-    STOP_DATABASE
+  /** A database, and what happens to it and to its servers. */
+  interface Faults {
+
+    /** Starts the first or the second server. */
+    ServerProcess start(int server, Path directory);
+
+    /** Between two messages of each thread. */
+    default long sendPauseMs() {
+      return 1;
+    }
+
+    /** Both servers serve, and nothing was sent yet. */
+    default void begin() throws SQLException {}
+
+    /**
+     * Brings a fault about and ends it; its name.
+     *
+     * @param goesOn waits until consumers go on after the fault of that name
+     */
+    String strike(Random random, List<ServerProcess> servers, Consumer<String> goesOn)
+        throws InterruptedException, SQLException;
+
+    /** What the database itself shows to have gone wrong, once nothing is sent any more. */
+    default List<String> violations() throws SQLException {
+      return List.of();
+    }
   }
 
   /** Runs the campaign; returns every violation found. */
-  List<String> run() throws Exception {
+  List<String> run(Faults faults) throws Exception {
     System.out.printf("cluster campaign: %d rounds, seed %d%n", rounds, seed);
-    try (DevPostgres database = DevPostgres.start();
-        ServerProcess one = ClusterServers.start(directory.resolve("one"), database, SHARDS);
-        ServerProcess two = ClusterServers.start(directory.resolve("two"), database, SHARDS)) {
+    try (ServerProcess one = faults.start(0, directory.resolve("one"));
+        ServerProcess two = faults.start(1, directory.resolve("two"))) {
       String nameServers = one.nameServer() + ";" + two.nameServer();
       ClusterServers.awaitShared(one, two);
-      try (MixedLoad load = new MixedLoad(nameServers, ledger, seed);
+      faults.begin();
+      try (MixedLoad load = new MixedLoad(nameServers, ledger, seed, faults.sendPauseMs());
           ContinuingConsumer consumer = createTopicsAndConsume(load, nameServers)) {
         load.start();
         VisibleLog live = new VisibleLog(nameServers, "live");
@@ -70,7 +91,7 @@ final class ClusterCampaign {
         Random random = new Random(seed);
         awaitContinued(consumer, "the start");
         for (int round = 1; round <= rounds; round++) {
-          round(round, random, database, List.of(one, two), consumer);
+          round(round, random, faults, List.of(one, two), consumer);
         }
         done.countDown();
         reader.join();
@@ -78,6 +99,7 @@ final class ClusterCampaign {
         verdict.settle(live);
         verdict.checkAgainstLedger(live);
         verdict.checkReread(nameServers, live);
+        faults.violations().forEach(verdict::add);
         live.close();
         report(load, live, consumer);
       }
@@ -94,38 +116,15 @@ final class ClusterCampaign {
   private void round(
       int round,
       Random random,
-      DevPostgres database,
+      Faults faults,
       List<ServerProcess> servers,
       ContinuingConsumer consumer)
-      throws InterruptedException {
+      throws InterruptedException, SQLException {
     // The random time before a fault is the experiment itself, not a wait for something.
     never.await(200 + random.nextInt(1500), TimeUnit.MILLISECONDS);
-    Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
-    int which = random.nextInt(servers.size());
-    ServerProcess server = servers.get(which);
-    String what = "round " + round + ", " + fault + (isOfServer(fault) ? " " + which : "");
-    switch (fault) {
-      case KILL_SERVER -> {
-        server.kill();
-        awaitContinued(consumer, what);
-        server.restart();
-      }
-      case STOP_SERVER -> {
-        server.pause();
-        awaitContinued(consumer, what);
-        server.resume();
-      }
-      case CRASH_DATABASE -> {
-        database.crash();
-        awaitContinued(consumer, what);
-      }
-      case STOP_DATABASE -> {
-        database.pause();
-        never.await(500 + random.nextInt(6000), TimeUnit.MILLISECONDS);
-        database.resume();
-        awaitContinued(consumer, what);
-      }
-    }
+    String of = "round " + round + ", ";
+    String what =
+        of + faults.strike(random, servers, fault -> awaitContinued(consumer, of + fault));
     // Both servers are there again and divide the shards before the next fault, as a rule.
     awaitContinued(consumer, what + ", after it");
     if (round % 5 == 0 || round == rounds) {
@@ -133,10 +132,6 @@ final class ClusterCampaign {
           "cluster campaign: %d of %d rounds; longest silence %d ms; %s%n",
           round, rounds, longestSilenceMs, ledger.summary());
     }
-  }
-
-  private static boolean isOfServer(Fault fault) {
-    return fault == Fault.KILL_SERVER || fault == Fault.STOP_SERVER;
   }
 
   /** Waits until the group has consumed, from each broker, something that was sent from now on. */

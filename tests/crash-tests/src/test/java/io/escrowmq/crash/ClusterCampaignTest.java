@@ -2,6 +2,8 @@ package io.escrowmq.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.dev.mariadb.DevGalera;
+import io.escrowmq.dev.postgres.DevPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -17,13 +19,42 @@ final class ClusterCampaignTest {
   @Test
   @Tag("campaign")
   void faultsOfServersAndDatabaseLoseNothing() throws Exception {
-    assertThat(new ClusterCampaign(directory, 3, seed(), Duration.ofSeconds(60)).run()).isEmpty();
+    onPostgres(3, Duration.ofSeconds(60), "auto");
   }
 
   @Test
   @Tag("campaign")
   void fiftyFaultsOfServersAndDatabaseLoseNothing() throws Exception {
-    assertThat(new ClusterCampaign(directory, 50, seed(), Duration.ofSeconds(15)).run()).isEmpty();
+    onPostgres(50, Duration.ofSeconds(15), "auto");
+  }
+
+  /** Nobody can be evicted: a server that is stopped in a transaction keeps its shard for 15 s. */
+  @Test
+  @Tag("campaign")
+  void faultsLoseNothingWithThePlainDialect() throws Exception {
+    onPostgres(
+        Integer.getInteger("escrowmq.rounds", 20), Duration.ofSeconds(30), "postgresql-plain");
+  }
+
+  /**
+   * Two of three rounds kill a node, the third a server; {@code -Descrowmq.rounds=150} for more.
+   */
+  @Test
+  @Tag("mariadb")
+  void killsOfGaleraNodesAndOfServersLoseNothing() throws Exception {
+    int rounds = Integer.getInteger("escrowmq.rounds", 3);
+    try (DevGalera galera = DevGalera.start()) {
+      ClusterCampaign campaign =
+          new ClusterCampaign(directory, rounds, seed(), Duration.ofSeconds(60));
+      assertThat(campaign.run(new GaleraFaults(galera))).isEmpty();
+    }
+  }
+
+  private void onPostgres(int rounds, Duration mostSilence, String dialect) throws Exception {
+    try (DevPostgres database = DevPostgres.start()) {
+      ClusterCampaign campaign = new ClusterCampaign(directory, rounds, seed(), mostSilence);
+      assertThat(campaign.run(new PostgresFaults(database, dialect))).isEmpty();
+    }
   }
 
   private static long seed() {

@@ -15,9 +15,13 @@ final class ClusterServers {
 
   /** Starts a server that takes its part of so many shards. */
   static ServerProcess start(Path directory, DevPostgres database, int shards, String... more) {
+    return start(directory, database.url("cluster"), shards, more);
+  }
+
+  static ServerProcess start(Path directory, String url, int shards, String... more) {
     List<String> settings = new ArrayList<>();
     settings.add("--escrowmq.storage.type=jdbc");
-    settings.add("--escrowmq.storage.jdbc.url=" + database.url("cluster"));
+    settings.add("--escrowmq.storage.jdbc.url=" + url);
     settings.add("--escrowmq.cluster.shards=" + shards);
     settings.add("--escrowmq.cluster.server-name=" + directory.getFileName());
     settings.add("--escrowmq.transactions.check-first=2s");

@@ -25,6 +25,17 @@ record Binaries(Path server, Path installer) {
           "/usr/local/bin",
           "/opt/homebrew/bin");
 
+  private static final List<String> GALERA =
+      List.of(
+          "/usr/lib/galera/libgalera_smm.so",
+          "/usr/lib64/galera/libgalera_smm.so",
+          "/usr/lib64/galera-4/libgalera_smm.so");
+
+  /** The library that makes a cluster of several servers, if it is installed. */
+  static Optional<Path> galera() {
+    return GALERA.stream().map(Path::of).filter(Files::isReadable).findFirst();
+  }
+
   /**
    * Looks on the PATH and where packages put them.
    *

@@ -1,24 +1,106 @@
 package io.escrowmq.storage.jdbc.database;
 
+import static java.util.Objects.requireNonNull;
+
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens connections outside the pool, to a shard if several servers share the database. */
-public record Connections(JdbcOptions options, Dialect dialect, Optional<Shard> shard) {
+/**
+ * Opens connections outside the pool, to a shard if several servers share the database. The first
+ * one finds out the dialect. Thread-safe.
+ */
+public final class Connections {
 
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** After a power cut a database may recover for minutes, and says so. */
   private static final long LONGEST_RECOVERY_MS = TimeUnit.MINUTES.toMillis(10);
+
+  private final JdbcOptions options;
+  private final Driver driver;
+  private final Optional<Shard> shard;
+  private volatile @Nullable Dialect dialect;
+
+  /** To the schema that the URL names. */
+  public Connections(JdbcOptions options) {
+    this(options, Optional.empty());
+  }
+
+  private Connections(JdbcOptions options, Optional<Shard> shard) {
+    this.options = options;
+    this.driver = Driver.of(options.url());
+    this.shard = shard;
+  }
+
+  /** To a shard of the same database. */
+  public Connections to(Shard part) {
+    return new Connections(options, Optional.of(part));
+  }
+
+  public JdbcOptions options() {
+    return options;
+  }
+
+  public Optional<Shard> shard() {
+    return shard;
+  }
+
+  /** True if a lock file in the data directory has to keep other servers away. */
+  public boolean embedded() {
+    return driver.embedded();
+  }
+
+  /** The name of a schema as it goes into statements. */
+  public String quoted(String schema) {
+    return driver.quoted(schema);
+  }
+
+  /** The schema of a connection, on MariaDB its database; null if it has none. */
+  public @Nullable String schema(Connection connection) throws SQLException {
+    return driver.schema(connection);
+  }
+
+  /** Asks the database if no connection has yet; throws {@code Unavailable} if it is away then. */
+  public Dialect dialect() {
+    Dialect known = dialect;
+    if (known != null) {
+      return known;
+    }
+    try (Connection connection = openExisting("schema")) {
+      return dialectOf(connection);
+    } catch (SQLException e) {
+      throw SqlFailure.unavailable("the database did not say what it is", e);
+    }
+  }
+
+  /** Without asking the database. */
+  public Optional<Dialect> knownDialect() {
+    return Optional.ofNullable(dialect);
+  }
+
+  /**
+   * Makes sure that the shard, if there is one, was given to nobody else since.
+   *
+   * @throws StoreTakenOver if it was
+   */
+  public void requireLease(Connection connection) throws SQLException {
+    if (shard.isPresent()) {
+      shard.get().require(new Sql(connection), quoted(shard.get().cluster()));
+    }
+  }
 
   /**
    * Connects, and waits for a database that refuses connections or is slow to take them, as one
@@ -51,13 +133,13 @@ public record Connections(JdbcOptions options, Dialect dialect, Optional<Shard> 
 
   /** A connection of its own for a role, which the database shows to its administrator. */
   public Connection open(String role) throws SQLException {
-    return openWith(dialect.properties(options, role));
+    return openWith(driver.properties(options, role));
   }
 
   /** The same, but an embedded database that is not there is not created. */
   Connection openExisting(String role) throws SQLException {
-    Properties properties = dialect.properties(options, role);
-    if (dialect.embedded()) {
+    Properties properties = driver.properties(options, role);
+    if (driver.embedded()) {
       properties.setProperty("IFEXISTS", "TRUE");
     }
     return openWith(properties);
@@ -65,19 +147,46 @@ public record Connections(JdbcOptions options, Dialect dialect, Optional<Shard> 
 
   private Connection openWith(Properties properties) throws SQLException {
     properties.putAll(options.url().parameters());
-    properties.putAll(dialect.fixedProperties());
-    Connection connection = dialect.connect(options.url(), properties);
+    properties.putAll(driver.fixedProperties());
+    List<String> hosts = driver.hosts(options.url());
+    SQLException last = null;
+    for (String host : hosts) {
+      try {
+        return connect(host, properties, hosts.size() > 1);
+      } catch (SQLException e) {
+        if (last != null) {
+          e.addSuppressed(last);
+        }
+        last = e;
+      }
+    }
+    throw requireNonNull(last);
+  }
+
+  private Connection connect(String host, Properties properties, boolean oneOfSeveral)
+      throws SQLException {
+    Connection connection = DriverManager.getConnection(host, properties);
     try {
+      if (oneOfSeveral && !driver.takesWrites(connection)) {
+        throw new SQLNonTransientConnectionException(host + " is read-only", "08001");
+      }
       if (shard.isPresent()) {
-        connection.setSchema(shard.get().schema());
+        driver.setSchema(connection, shard.get().schema());
       }
-      if (!dialect.sessionSql().isEmpty()) {
-        new Sql(connection).execute(dialect.sessionSql());
-      }
-    } catch (SQLException e) {
+      dialectOf(connection).prepare(connection);
+      return connection;
+    } catch (SQLException | RuntimeException e) {
       connection.close();
       throw e;
     }
-    return connection;
+  }
+
+  private Dialect dialectOf(Connection connection) throws SQLException {
+    Dialect known = dialect;
+    if (known == null) {
+      known = Conflicts.repeated(() -> driver.dialect(connection, options));
+      dialect = known;
+    }
+    return known;
   }
 }

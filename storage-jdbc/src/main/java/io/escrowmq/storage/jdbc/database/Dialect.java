@@ -4,34 +4,21 @@ import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.Bulk;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What differs between databases. Thread-safe; keeps nothing of a store. */
-public sealed interface Dialect permits PostgresDialect, MariaDbDialect, H2Dialect {
+/**
+ * What differs between databases; a {@link Driver} finds out which one it is. Thread-safe; keeps
+ * nothing of a store.
+ */
+public sealed interface Dialect permits PostgresDialect, PlainDialect, MariaDbDialect, H2Dialect {
 
   /** The folder of this vendor's migrations, also its name for people. */
   String vendor();
-
-  /** The vendor's word for this server's connections: time-outs and names. */
-  Properties properties(JdbcOptions options, String role);
-
-  /** Properties that the URL cannot change. */
-  default Map<String, String> fixedProperties() {
-    return Map.of();
-  }
-
-  /** Connects to the one of the URL's hosts that takes writes. */
-  default Connection connect(JdbcUrl url, Properties properties) throws SQLException {
-    return DriverManager.getConnection(url.text(), properties);
-  }
 
   /** A hold id as a parameter of a statement. */
   default Object id(UUID id) {
@@ -52,44 +39,34 @@ public sealed interface Dialect permits PostgresDialect, MariaDbDialect, H2Diale
   /** Executes the statement for every row; the number of rows it changed. */
   int execute(Connection connection, Bulk bulk, List<@Nullable Object[]> rows) throws SQLException;
 
-  /** Why this server cannot be used, if it is another product or too old. */
-  default Optional<String> unfit(Connection connection) throws SQLException {
-    return Optional.empty();
-  }
+  /** Throws {@code Unavailable}, with what to do, if the server is another product or too old. */
+  default void requireFit(Connection connection) throws SQLException {}
 
   /** Why this database cannot hold every text, if so. */
   default Optional<String> narrow(Connection connection) throws SQLException {
     return Optional.empty();
   }
 
-  /**
-   * True if nothing but new rows of {@code mq_group} tells other servers that the store is in use.
-   */
-  default boolean showsLife() {
-    return false;
+  /** Prepares every fresh connection; fails if its host must not be used. */
+  default void prepare(Connection connection) throws SQLException {}
+
+  /** The isolation level of reads, each of which is one statement. */
+  default int readerIsolation() {
+    return Connection.TRANSACTION_READ_COMMITTED;
   }
 
-  /** What every connection runs once when it is fresh; empty for nothing. */
-  default String sessionSql() {
-    return "";
-  }
-
-  void prepareWriter(Connection connection) throws SQLException;
+  /** Prepares the writer's connection, outside a transaction. */
+  default void prepareWriter(Connection connection) throws SQLException {}
 
   /**
-   * Takes the store for this connection, or finds out who has it. An engine that the database
-   * cannot tell about (embedded) relies on the lock file alone.
-   *
-   * @return true if this connection now owns the store
+   * Empty if the database has no locks that hold on all of its nodes. Then only new rows of {@code
+   * mq_group} tell other servers that a store is in use.
    */
-  boolean own(Connection connection) throws SQLException;
+  Optional<SessionLocks> locks();
 
-  /**
-   * Ends the connection of another server that has the store, so that its locks and its unfinished
-   * work go. Only for whoever was given the store by a lease.
-   */
-  default void evict(Connection connection) throws SQLException {
-    throw unshared();
+  /** True if a commit that failed with a complaint of the kind "again" cannot have happened. */
+  default boolean isUndone(SQLException failedCommit) {
+    return true;
   }
 
   /** How applications leave messages in such a database. */
@@ -102,23 +79,12 @@ public sealed interface Dialect permits PostgresDialect, MariaDbDialect, H2Diale
     return false;
   }
 
-  /** True if several servers may share a database, one schema for each part. */
-  default boolean shareable() {
-    return false;
-  }
-
-  /** An expression for the database's clock, milliseconds since the epoch. */
-  default String clockMs() {
-    throw unshared();
-  }
-
-  private UnsupportedOperationException unshared() {
-    return new UnsupportedOperationException("a store in " + vendor() + " belongs to one server");
-  }
-
-  /** True if a lock file in the data directory has to keep other servers away. */
-  default boolean embedded() {
-    return false;
+  /**
+   * An expression for the database's clock, milliseconds since the epoch; empty if servers cannot
+   * share the database, and so need none.
+   */
+  default Optional<String> clockMs() {
+    return Optional.empty();
   }
 
   /** Begins a transaction whose commit need not reach the disk, if the database has such. */
@@ -141,11 +107,4 @@ public sealed interface Dialect permits PostgresDialect, MariaDbDialect, H2Diale
 
   /** Why the database does not keep what it commits, if so. */
   Optional<String> durabilityWarning(Connection connection) throws SQLException;
-
-  static Dialect of(JdbcUrl url) {
-    if (url.text().startsWith("jdbc:postgresql:")) {
-      return new PostgresDialect();
-    }
-    return url.text().startsWith("jdbc:mariadb:") ? new MariaDbDialect() : new H2Dialect();
-  }
 }

@@ -8,9 +8,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,18 +21,6 @@ record H2Dialect() implements Dialect {
   @Override
   public String vendor() {
     return "h2";
-  }
-
-  @Override
-  public Properties properties(JdbcOptions options, String role) {
-    Properties properties = options.credentials();
-    if (properties.isEmpty() && !options.url().text().toLowerCase(Locale.ROOT).contains(";user=")) {
-      properties.setProperty("user", "sa");
-      properties.setProperty("password", "");
-    }
-    // The store closes its connections itself, in the right order.
-    properties.setProperty("DB_CLOSE_ON_EXIT", "FALSE");
-    return properties;
   }
 
   @Override
@@ -56,18 +42,8 @@ record H2Dialect() implements Dialect {
   }
 
   @Override
-  public void prepareWriter(Connection connection) throws SQLException {
-    connection.setAutoCommit(true);
-  }
-
-  @Override
-  public boolean own(Connection connection) {
-    return true;
-  }
-
-  @Override
-  public boolean embedded() {
-    return true;
+  public Optional<SessionLocks> locks() {
+    return Optional.of(new SessionLocks.Embedded());
   }
 
   @Override

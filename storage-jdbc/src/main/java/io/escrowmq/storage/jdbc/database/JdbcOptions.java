@@ -11,6 +11,7 @@ import java.util.Properties;
 /**
  * The engine's own settings; what has an option is described there.
  *
+ * @param plain whether the plain dialect was asked for, whatever the database is
  * @param groupRows most mutations that share one commit, unless one batch has more
  * @param ownTimeoutMs how long to wait for another server to give the store up
  * @param inDoubtTimeoutMs how long to look for the outcome of a commit whose connection was lost
@@ -20,6 +21,7 @@ public record JdbcOptions(
     String username,
     String password,
     SchemaPolicy schema,
+    boolean plain,
     int readerConnections,
     int groupRows,
     long groupBytes,
@@ -51,6 +53,11 @@ public record JdbcOptions(
           "schema",
           "migrate",
           "`migrate`: the server creates and upgrades its tables. `validate`: an administrator runs the scripts of `./mq storage ddl`, the server only checks.");
+  private static final StorageOption DIALECT =
+      StorageOption.text(
+          "dialect",
+          "auto",
+          "`auto`: by what the database says it is, and by the tables that are there. `postgresql-plain`: makes the tables of YugabyteDB and CockroachDB on any database with PostgreSQL's protocol, and uses no advisory locks.");
   private static final StorageOption READERS =
       StorageOption.number(
           "reader-connections", 8, "Most connections for reads; writes use one more.");
@@ -92,6 +99,7 @@ public record JdbcOptions(
           USERNAME,
           PASSWORD,
           SCHEMA,
+          DIALECT,
           READERS,
           GROUP_BYTES,
           PENDING_BYTES,
@@ -122,12 +130,14 @@ public record JdbcOptions(
   /** The same for one of several stores in a process, with its part of the memory for tails. */
   public static JdbcOptions of(Map<String, String> options, int stores) {
     OptionReader reader = new OptionReader("jdbc", options);
+    JdbcUrl url = url(reader);
     JdbcOptions read =
         new JdbcOptions(
-            url(reader),
+            url,
             reader.text(USERNAME),
             reader.verbatim(PASSWORD),
             schemaPolicy(reader),
+            isPlain(reader, url),
             reader.integer(READERS, 1, 1000),
             reader.integer(GROUP_ROWS, 4096, 1, 100_000),
             reader.number(GROUP_BYTES, 4096, 64 * MIB),
@@ -174,6 +184,17 @@ public record JdbcOptions(
   @Override
   public String toString() {
     return "the options of " + url;
+  }
+
+  private static boolean isPlain(OptionReader reader, JdbcUrl url) {
+    String text = reader.text(DIALECT).toLowerCase(Locale.ROOT);
+    boolean plain = text.equals(PlainDialect.VENDOR);
+    if (!plain && !text.equals("auto")) {
+      reader.refuse(DIALECT.key(), "must be auto or " + PlainDialect.VENDOR + ", got " + text);
+    } else if (plain && !url.equals(NO_URL) && !(Driver.of(url) instanceof PostgresDriver)) {
+      reader.refuse(DIALECT.key(), "is " + text + ", which needs a URL with jdbc:postgresql:");
+    }
+    return plain;
   }
 
   private static SchemaPolicy schemaPolicy(OptionReader reader) {

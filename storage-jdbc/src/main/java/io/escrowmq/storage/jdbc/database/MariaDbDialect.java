@@ -3,12 +3,13 @@ package io.escrowmq.storage.jdbc.database;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.jdbc.rows.Bulk;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
+import io.escrowmq.storage.jdbc.rows.Packets;
 import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
@@ -18,38 +19,25 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MariaDB 10.6 and later, InnoDB. Rows travel in the driver's bulk command (one prepared statement,
- * the parameters of all rows in one packet), which took half the time of multi-row inserts here.
- * What that command does not take are statements of literals.
+ * MariaDB 10.6 and later, InnoDB, alone or as a node of a Galera cluster. Rows travel in the
+ * driver's bulk command (one prepared statement, the parameters of all rows in one packet), which
+ * took half the time of multi-row inserts here. What that command does not take are statements of
+ * literals.
  */
 public final class MariaDbDialect implements Dialect {
 
   /**
-   * {@code sha1} keeps the name below the 64 characters that a lock's name may have. It waits a
-   * second, because a session that was killed keeps its locks a moment longer than its connection.
+   * A node of a Galera cluster applies the commits of others a moment later: each transaction waits
+   * until it has all that were acknowledged (1 reads, 2 updates and deletes, 4 inserts).
    */
-  public static final String LOCK =
-      "select get_lock(concat('escrowmq-', sha1(coalesce(database(), ''))), 1)";
-
-  /** What a Galera cluster says that has no such locks (ER_NOT_SUPPORTED_YET). */
-  private static final int NOT_SUPPORTED = 1235;
-
-  /** An owner without a lock adds a row every second; one that is silent for so long is gone. */
-  private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(4);
-
-  private static final String SQL_MODE =
-      "sql_mode='STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO'";
+  private static final String IN_STEP = "set wsrep_sync_wait = 7, wsrep_dirty_reads = off";
 
   /** Every literal is written by {@link #literal}; a table row's key decides which row is put. */
   private static final String PUT_ROW =
@@ -57,99 +45,27 @@ public final class MariaDbDialect implements Dialect {
 
   private static final String EACH_HOLD = "straight_join mq_hold h on h.hold_id = a3";
 
-  /** How a variable says that it is off. */
-  private static final Set<String> OFF = Set.of("OFF", "0", "");
-
   /** Values of {@code innodb_doublewrite} that leave a half written page as it is. */
   private static final Set<String> TORN_PAGES = Set.of("OFF", "0", "DETECT_ONLY");
 
   private static final int LEAST_PACKET_BYTES = 8 << 20;
   private static final int LEAST_VERSION = 1006;
   private static final int PACKET_SLACK_BYTES = 4096;
-  private static final int VALUE_BYTES = 10;
   private static final int MOST_PARAMETERS = 256;
   private static final int ROWS_OF_LITERALS = 1000;
 
   /** The smallest value that a server accepts, until one was asked. */
   private volatile int packetBytes = 1024;
 
-  private final String lock;
-  private volatile boolean hasNoLocks;
+  private final Product product;
 
-  public MariaDbDialect() {
-    this(LOCK);
-  }
-
-  /** With another statement that takes the store's lock, for tests. */
-  public MariaDbDialect(String lock) {
-    this.lock = lock;
+  MariaDbDialect(Product product) {
+    this.product = product;
   }
 
   @Override
   public String vendor() {
     return "mariadb";
-  }
-
-  /**
-   * The driver takes any host that answers; of several, one may be a replica, which would be read
-   * and answer with what was true a while ago.
-   */
-  @Override
-  public Connection connect(JdbcUrl url, Properties properties) throws SQLException {
-    List<String> hosts = hosts(url.text());
-    if (hosts.size() == 1) {
-      return DriverManager.getConnection(url.text(), properties);
-    }
-    SQLException last = null;
-    for (String host : hosts) {
-      try {
-        Connection connection = DriverManager.getConnection(host, properties);
-        if (takesWrites(connection)) {
-          return connection;
-        }
-        connection.close();
-        last = new SQLNonTransientConnectionException(host + " is read-only", "08001", last);
-      } catch (SQLException e) {
-        if (last != null) {
-          e.addSuppressed(last);
-        }
-        last = e;
-      }
-    }
-    throw requireNonNull(last);
-  }
-
-  /** A URL for each host of one. */
-  public static List<String> hosts(String url) {
-    int begin = url.indexOf("//") + 2;
-    int slash = url.lastIndexOf('/');
-    int end = slash >= begin && slash > url.lastIndexOf(')') ? slash : url.length();
-    return Pattern.compile(",")
-        .splitAsStream(url.substring(begin, end))
-        .map(host -> "jdbc:mariadb://" + host + url.substring(end))
-        .toList();
-  }
-
-  private static boolean takesWrites(Connection connection) throws SQLException {
-    return OFF.contains(text(connection, "global.read_only"))
-        && OFF.contains(text(connection, "global.innodb_read_only"));
-  }
-
-  @Override
-  public Properties properties(JdbcOptions options, String role) {
-    Properties properties = options.credentials();
-    properties.setProperty("connectionAttributes", "program_name:escrowmq-" + role);
-    properties.setProperty("connectTimeout", "3000");
-    properties.setProperty("socketTimeout", "20000");
-    properties.setProperty("tcpKeepAlive", "true");
-    properties.setProperty("useServerPrepStmts", "true");
-    properties.setProperty("useBulkStmts", "true");
-    // Row counts are those of the rows that were found, as elsewhere, changed or not.
-    properties.setProperty("useAffectedRows", "false");
-    properties.setProperty("allowLocalInfile", "false");
-    // A server that cuts values short instead of refusing them would lose data.
-    properties.setProperty("sessionVariables", SQL_MODE);
-    return properties;
   }
 
   @Override
@@ -198,45 +114,70 @@ public final class MariaDbDialect implements Dialect {
     String sql = bulk.equals(Bulk.PUT_ROW) ? PUT_ROW : bulk.byRow();
     int changed = 0;
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      long bytes = 0;
-      int waiting = 0;
-      for (@Nullable Object[] row : rows) {
-        int rowBytes = bytes(row);
-        if (rowBytes > packetBytes - PACKET_SLACK_BYTES) {
-          throw new SQLDataException(
-              ("a row of %s bytes is more than the database takes in a packet; set"
-                      + " max_allowed_packet (now %s) to 64M there")
-                  .formatted(rowBytes, packetBytes),
-              "22001");
+      for (List<@Nullable Object[]> packet : Packets.of(rows, packetBytes / 2)) {
+        // Only a row that is alone can be too large.
+        requireRoom(Packets.bytes(packet.getFirst()));
+        for (@Nullable Object[] row : packet) {
+          set(statement, bulk.types(), row);
+          statement.addBatch();
         }
-        if (waiting > 0 && bytes + rowBytes > packetBytes / 2) {
-          changed += send(statement);
-          bytes = 0;
-          waiting = 0;
-        }
-        set(statement, bulk.types(), row);
-        statement.addBatch();
-        bytes += rowBytes;
-        waiting++;
+        changed += send(statement);
       }
-      return changed + send(statement);
+    }
+    return changed;
+  }
+
+  private void requireRoom(int rowBytes) throws SQLDataException {
+    if (rowBytes > packetBytes - PACKET_SLACK_BYTES) {
+      throw new SQLDataException(
+          ("a row of %s bytes is more than the database takes in a packet; set"
+                  + " max_allowed_packet (now %s) to 64M there")
+              .formatted(rowBytes, packetBytes),
+          "22001");
     }
   }
 
   @Override
-  public Optional<String> unfit(Connection connection) throws SQLException {
+  public void requireFit(Connection connection) throws SQLException {
+    String remedy = "Choose a database that docs/operating/databases.md lists.";
+    if (product.kind() == Product.Kind.TIDB || product.kind() == Product.Kind.OCEANBASE) {
+      throw StorageException.fatal(
+          ("the database is %s, for which there is no dialect: it speaks MySQL's protocol, but not"
+                  + " the SQL of MariaDB that this engine uses. Nothing was written")
+              .formatted(product.description()),
+          remedy + " Of distributed ones it has MariaDB with Galera, YugabyteDB and CockroachDB.");
+    }
     DatabaseMetaData server = connection.getMetaData();
-    String found = server.getDatabaseProductName() + " " + server.getDatabaseProductVersion();
-    boolean recent =
-        server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion() >= LEAST_VERSION;
-    return server.getDatabaseProductName().equals("MariaDB") && recent
-        ? Optional.empty()
-        : Optional.of("the database is " + found + "; this dialect needs MariaDB 10.6 or later");
+    int version = server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion();
+    if (!server.getDatabaseProductName().equals("MariaDB") || version < LEAST_VERSION) {
+      throw StorageException.fatal(
+          "the database is " + product.description() + "; this dialect needs MariaDB 10.6 or later",
+          remedy);
+    }
+  }
+
+  /** A node that has left its cluster, or was started without it, has old data. */
+  @Override
+  public void prepare(Connection connection) throws SQLException {
+    if (!isGalera()) {
+      return;
+    }
+    Sql sql = new Sql(connection);
+    boolean ready =
+        sql.first("show global status like 'wsrep_ready'", row -> row.getString(2))
+            .filter("ON"::equals)
+            .isPresent();
+    if (!ready || !Product.isGaleraNode(sql)) {
+      throw new SQLNonTransientConnectionException(
+          "the node is not part of a Galera cluster that has a majority (see wsrep_ready and"
+              + " wsrep_cluster_status)",
+          "08004");
+    }
+    sql.execute(IN_STEP);
   }
 
   @Override
   public void prepareWriter(Connection connection) throws SQLException {
-    connection.setAutoCommit(true);
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     packetBytes = (int) Math.min(number(connection, "max_allowed_packet"), 1 << 30);
     Sql sql = new Sql(connection);
@@ -249,35 +190,26 @@ public final class MariaDbDialect implements Dialect {
     sql.execute("set in_predicate_conversion_threshold = 0");
   }
 
+  /** On Galera, {@code get_lock} holds on one node only, if it is not refused. */
   @Override
-  public boolean own(Connection connection) throws SQLException {
-    try {
-      return new Sql(connection).isTrue(lock);
-    } catch (SQLException e) {
-      if (e.getErrorCode() != NOT_SUPPORTED) {
-        throw e;
-      }
-      hasNoLocks = true;
-      return isLeft(connection);
-    }
+  public Optional<SessionLocks> locks() {
+    return isGalera() ? Optional.empty() : Optional.of(new SessionLocks.MariaDb());
   }
 
+  /** A Galera node that loses its cluster may say "deadlock" of a commit that others have got. */
   @Override
-  public boolean showsLife() {
-    return hasNoLocks;
+  public boolean isUndone(SQLException failedCommit) {
+    return !isGalera();
   }
 
-  /** True if nobody writes to the store. */
-  private static boolean isLeft(Connection connection) throws SQLException {
-    long before = newestGroup(connection);
-    LockSupport.parkNanos(SILENCE_NS);
-    return newestGroup(connection) == before;
+  /** Not by the session's time zone, whose clock may be put back. */
+  @Override
+  public Optional<String> clockMs() {
+    return Optional.of("(timestampdiff(microsecond, '1970-01-01', utc_timestamp(3)) div 1000)");
   }
 
-  private static long newestGroup(Connection connection) throws SQLException {
-    return new Sql(connection)
-        .first("select max(group_no) from mq_group", row -> row.getLong(1))
-        .orElse(0L);
+  private boolean isGalera() {
+    return product.kind() == Product.Kind.GALERA;
   }
 
   /** The server forgets what it has not flushed; whether replicas have it is not promised. */
@@ -413,20 +345,6 @@ public final class MariaDbDialect implements Dialect {
       case INT -> statement.setInt(index, (Integer) requireNonNull(value));
       case LONG -> statement.setLong(index, (Long) requireNonNull(value));
     }
-  }
-
-  /** What a row takes in a packet at most. */
-  private static int bytes(@Nullable Object[] row) {
-    int bytes = VALUE_BYTES * row.length;
-    for (@Nullable Object value : row) {
-      bytes +=
-          switch (value) {
-            case byte[] array -> array.length;
-            case String text -> 3 * text.length();
-            case null, default -> VALUE_BYTES;
-          };
-    }
-    return bytes;
   }
 
   /** True if a page that was half written when the power went stays so. */

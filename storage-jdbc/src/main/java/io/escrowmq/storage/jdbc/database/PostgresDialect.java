@@ -1,54 +1,29 @@
 package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.storage.jdbc.rows.ArrayRows;
 import io.escrowmq.storage.jdbc.rows.Bulk;
-import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.CopyRows;
 import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * PostgreSQL 14 and later. Few rows travel as arrays, one parameter per column; many are copied,
  * which takes a round trip more and half the time for each row.
  */
-public record PostgresDialect() implements Dialect {
-
-  /** First half of the advisory lock that the owner of a store holds; spells "EMQ1". */
-  private static final int LOCK_CLASS = 0x454D5131;
+record PostgresDialect() implements Dialect {
 
   private static final int LEAST_COPIED_ROWS = 32;
 
   @Override
   public String vendor() {
     return "postgresql";
-  }
-
-  @Override
-  public Properties properties(JdbcOptions options, String role) {
-    Properties properties = options.credentials();
-    properties.setProperty("ApplicationName", "escrowmq-" + role);
-    properties.setProperty("connectTimeout", "3");
-    properties.setProperty("loginTimeout", "5");
-    properties.setProperty("socketTimeout", "20");
-    properties.setProperty("tcpKeepAlive", "true");
-    return properties;
-  }
-
-  /** A standby would be read, and answer with what was true a while ago. */
-  @Override
-  public Map<String, String> fixedProperties() {
-    return Map.of("targetServerType", "primary");
   }
 
   /** In SQL_ASCII the database keeps what it is given, without a look at it. */
@@ -67,14 +42,7 @@ public record PostgresDialect() implements Dialect {
       String sql = "copy " + bulk.target().get() + " from stdin (format binary)";
       return CopyRows.execute(connection, sql, rows);
     }
-    try (PreparedStatement statement = connection.prepareStatement(sql(bulk))) {
-      for (int column = 0; column < bulk.types().size(); column++) {
-        @Nullable Object[] values = column(bulk.types().get(column), rows, column);
-        Array array = connection.createArrayOf(bulk.types().get(column).postgres(), values);
-        statement.setArray(column + 1, array);
-      }
-      return statement.executeUpdate();
-    }
+    return ArrayRows.execute(connection, bulk.fromArrays(), bulk.types(), rows);
   }
 
   /**
@@ -83,44 +51,38 @@ public record PostgresDialect() implements Dialect {
    * joins by reading the whole of it, and with it all dead rows that an old snapshot keeps there.
    */
   @Override
-  public String sessionSql() {
-    return "set enable_seqscan = off; set enable_hashjoin = off; set enable_mergejoin = off";
+  public void prepare(Connection connection) throws SQLException {
+    new Sql(connection)
+        .execute("set enable_seqscan = off; set enable_hashjoin = off; set enable_mergejoin = off");
   }
 
   @Override
   public void prepareWriter(Connection connection) throws SQLException {
-    connection.setAutoCommit(true);
     connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     Sql sql = new Sql(connection);
-    // A durable write means durable even where the database's default is not.
-    if (show(connection, "synchronous_commit").equals("off")) {
-      sql.execute("set synchronous_commit = on");
-    }
-    // A server that was stopped in the middle of a write must not block others for ever.
-    sql.execute("set idle_in_transaction_session_timeout = 15000");
-    sql.execute("set lock_timeout = 10000");
+    awaitTheDisk(sql);
+    limitWaits(sql);
     sql.execute("set tcp_keepalives_idle = 5");
     sql.execute("set tcp_keepalives_interval = 2");
     sql.execute("set tcp_keepalives_count = 3");
   }
 
-  @Override
-  public boolean own(Connection connection) throws SQLException {
-    return new Sql(connection)
-        .isTrue("select pg_try_advisory_lock(?, hashtext(current_schema()))", LOCK_CLASS);
+  /** A durable write means durable even where the database's default is not. */
+  static void awaitTheDisk(Sql sql) throws SQLException {
+    if (show(sql.connection(), "synchronous_commit").equals("off")) {
+      sql.execute("set synchronous_commit = on");
+    }
+  }
+
+  /** A server that was stopped in the middle of a write must not block others for ever. */
+  static void limitWaits(Sql sql) throws SQLException {
+    sql.execute("set idle_in_transaction_session_timeout = 15000");
+    sql.execute("set lock_timeout = 10000");
   }
 
   @Override
-  public void evict(Connection connection) throws SQLException {
-    boolean _ =
-        new Sql(connection)
-            .isTrue(
-                "select pg_terminate_backend(pid, 3000) from pg_locks where locktype = 'advisory'"
-                    + " and classid = ? and objid ="
-                    + " (hashtext(current_schema())::bigint & 4294967295)::oid"
-                    + " and objsubid = 2 and granted and pid <> pg_backend_pid() and database ="
-                    + " (select oid from pg_database where datname = current_database())",
-                LOCK_CLASS);
+  public Optional<SessionLocks> locks() {
+    return Optional.of(new SessionLocks.Postgres());
   }
 
   @Override
@@ -134,13 +96,8 @@ public record PostgresDialect() implements Dialect {
   }
 
   @Override
-  public boolean shareable() {
-    return true;
-  }
-
-  @Override
-  public String clockMs() {
-    return "(extract(epoch from clock_timestamp()) * 1000)::bigint";
+  public Optional<String> clockMs() {
+    return Optional.of("(extract(epoch from clock_timestamp()) * 1000)::bigint");
   }
 
   @Override
@@ -191,32 +148,5 @@ public record PostgresDialect() implements Dialect {
 
   private static String show(Connection connection, String setting) throws SQLException {
     return new Sql(connection).first("show " + setting, row -> row.getString(1)).orElse("");
-  }
-
-  private static String sql(Bulk bulk) {
-    StringBuilder marks = new StringBuilder("unnest(");
-    StringBuilder names = new StringBuilder(") as v(");
-    for (int i = 0; i < bulk.types().size(); i++) {
-      String comma = i == 0 ? "" : ", ";
-      marks.append(comma).append("?::").append(bulk.types().get(i).postgres()).append("[]");
-      names.append(comma).append('a').append(i);
-    }
-    return String.format(bulk.fromArrays(), marks.append(names).append(')'));
-  }
-
-  private static @Nullable Object[] column(
-      ColumnType type, List<@Nullable Object[]> rows, int column) {
-    @Nullable Object[] values =
-        switch (type) {
-          case INT -> new Integer[rows.size()];
-          case LONG -> new Long[rows.size()];
-          case TEXT -> new String[rows.size()];
-          case BYTES -> new byte[rows.size()][];
-          case UUID -> new UUID[rows.size()];
-        };
-    for (int i = 0; i < values.length; i++) {
-      values[i] = rows.get(i)[column];
-    }
-    return values;
   }
 }

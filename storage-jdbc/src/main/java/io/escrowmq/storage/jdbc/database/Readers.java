@@ -16,7 +16,6 @@ public final class Readers implements Reads, AutoCloseable {
   private static final long PATIENCE_MS = 3_000;
 
   private final Connections connections;
-  private final Dialect dialect;
   private final HikariDataSource pool;
   private final Semaphore beside;
   private volatile boolean closed;
@@ -25,7 +24,6 @@ public final class Readers implements Reads, AutoCloseable {
     JdbcOptions options = connections.options();
     this.connections = connections;
     this.beside = new Semaphore(options.readerConnections());
-    this.dialect = connections.dialect();
     HikariConfig config = new HikariConfig();
     config.setPoolName("escrowmq-readers");
     config.setDataSource(new PlainDataSource(connections, "reader"));
@@ -36,16 +34,21 @@ public final class Readers implements Reads, AutoCloseable {
     config.setInitializationFailTimeout(-1);
     // Named, because a pool that learns it from its first connection never recovers if the database
     // dies just then.
-    config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
+    int isolation =
+        connections
+            .knownDialect()
+            .map(Dialect::readerIsolation)
+            .orElse(Connection.TRANSACTION_READ_COMMITTED);
+    config.setTransactionIsolation(Integer.toString(isolation));
     this.pool = new HikariDataSource(config);
   }
 
-  /** Runs a read on a connection of the pool. */
+  /** Runs a read on a connection of the pool, and again if it meets a conflict. */
   @Override
   public <T> T read(Read<T> read) {
     checkOpen();
     try (Connection connection = pool.getConnection()) {
-      return read.on(new Sql(connection));
+      return Conflicts.repeated(() -> read.on(new Sql(connection)));
     } catch (SQLTransientConnectionException e) {
       return besideThePool(read, e);
     } catch (SQLException e) {
@@ -65,7 +68,7 @@ public final class Readers implements Reads, AutoCloseable {
       throw SqlFailure.unavailable("the database did not answer a read", why);
     }
     try (Connection connection = connections.openExisting("reader")) {
-      return read.on(new Sql(connection));
+      return Conflicts.repeated(() -> read.on(new Sql(connection)));
     } catch (SQLException e) {
       checkOpen();
       throw SqlFailure.unavailable("the database did not answer a read", e);
@@ -74,9 +77,13 @@ public final class Readers implements Reads, AutoCloseable {
     }
   }
 
+  public Connections connections() {
+    return connections;
+  }
+
   @Override
   public Object id(HoldId id) {
-    return dialect.id(Ids.uuid(id));
+    return connections.dialect().id(Ids.uuid(id));
   }
 
   @Override

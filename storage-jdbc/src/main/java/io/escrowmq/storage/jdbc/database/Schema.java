@@ -11,24 +11,27 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tables: created and upgraded by Flyway, or by an administrator who runs the same scripts. The
- * table {@code mq_schema} says which version is there; nothing else is guessed from.
+ * The tables: created and upgraded by the server, or by an administrator who runs the same scripts.
+ * The table {@code mq_schema} says which version is there; nothing else is guessed from.
  */
 public final class Schema {
 
   /** The version that this engine works with. */
   public static final int VERSION = 1;
 
-  private static final List<String> VENDORS = List.of("postgresql", "mariadb", "h2");
+  private static final List<String> VENDORS =
+      List.of("postgresql", PlainDialect.VENDOR, "mariadb", "h2");
   private static final String FOLDER = "io/escrowmq/storage/jdbc/";
   private static final String H2_NO_DATABASE = "90146";
   private static final int NONE = 0;
+  private static final int MOST_RUNS = 5;
   private static final Logger LOG = LoggerFactory.getLogger(Schema.class);
 
   /** The tables of a store. */
@@ -66,21 +69,32 @@ public final class Schema {
 
   /**
    * The scripts for servers that share a database: the tables of the cluster in one schema, a store
-   * in each of the schemas beside it. PostgreSQL only.
+   * in each of the schemas beside it.
    *
    * @param schema that the servers' URL names
+   * @throws IllegalArgumentException if servers cannot share a database of this vendor
    */
-  public static String sharedScript(String schema, int shards) {
-    StringBuilder script = new StringBuilder(inSchema(schema, CLUSTER));
+  public static String sharedScript(String vendor, String schema, int shards) {
+    String store = script(vendor);
+    if (vendor.equals("h2")) {
+      throw new IllegalArgumentException("servers cannot share H2; leave the shards out");
+    }
+    UnaryOperator<String> enter = vendor.equals("mariadb") ? Schema::inDatabase : Schema::inSchema;
+    StringBuilder script = new StringBuilder(enter.apply(schema)).append(part(CLUSTER, vendor));
     for (int shard = 0; shard < shards; shard++) {
-      script.append(inSchema(SchemaNames.ofShard(schema, shard), STORE));
+      script.append(enter.apply(SchemaNames.ofShard(schema, shard))).append(store);
     }
     return script.toString();
   }
 
-  private static String inSchema(String schema, Part part) {
-    return "create schema if not exists %1$s;\nset search_path to %1$s;\n\n%2$s"
-        .formatted(SchemaNames.quoted(schema), part(part, "postgresql"));
+  private static String inSchema(String schema) {
+    return "create schema if not exists %1$s;\nset search_path to %1$s;\n\n"
+        .formatted(SchemaNames.quoted(schema));
+  }
+
+  private static String inDatabase(String schema) {
+    return "create database if not exists %1$s;\nuse %1$s;\n\n"
+        .formatted(new MariaDbDriver().quoted(schema));
   }
 
   private static String part(Part part, String vendor) {
@@ -114,12 +128,14 @@ public final class Schema {
               + connections.dialect().vendor()
               + "' prints, or set escrowmq.storage.jdbc.schema=migrate.");
     }
-    migrate(found);
+    if (connections.dialect().locks().isPresent()) {
+      migrate(found);
+    } else {
+      runScript(new Sql(connection));
+    }
   }
 
   private void migrate(int found) {
-    JdbcOptions options = connections.options();
-    String user = options.username().isEmpty() ? null : options.username();
     try {
       Flyway.configure(Schema.class.getClassLoader())
           .dataSource(new PlainDataSource(connections, "migration"))
@@ -131,22 +147,63 @@ public final class Schema {
           .load()
           .migrate();
     } catch (FlywayException e) {
-      throw StorageException.fatal(
-          "the tables could not be created"
-              + (user == null ? "" : " by user " + user)
-              + ": "
-              + SqlFailure.firstLine(e),
+      throw notCreated(
+          e,
           halfApplied()
               ? ("The database keeps the part that was made, and the failure in %1$s. Remove the"
                       + " cause, then run: delete from %1$s where not success; and start again: the"
                       + " script goes on where it broke off.")
                   .formatted(part.history())
-              : "Grant the right to create tables in the schema, or let an administrator run what"
-                  + " './mq storage ddl --vendor "
-                  + connections.dialect().vendor()
-                  + "' prints.",
-          e);
+              : grantOrScript());
     }
+  }
+
+  /**
+   * Flyway needs a lock to take turns with other servers. These scripts need none, and no
+   * transaction either: each statement may be repeated, and the last one says that all are done.
+   * Two servers that make one table at the same moment can still fail, so they try again.
+   */
+  private void runScript(Sql sql) throws SQLException {
+    String script = part(part, connections.dialect().vendor()).replaceAll("(?m)^\\s*--.*$", "");
+    for (String statement : script.strip().split(";", -1)) {
+      if (!statement.isBlank()) {
+        run(sql, statement.strip());
+      }
+    }
+  }
+
+  private void run(Sql sql, String statement) throws SQLException {
+    for (int run = 1; ; run++) {
+      try {
+        sql.execute(statement);
+        return;
+      } catch (SQLException e) {
+        if (SqlFailure.of(e) == SqlFailure.LOST) {
+          throw e;
+        }
+        if (run >= MOST_RUNS && !Conflicts.again(e, run)) {
+          throw notCreated(e, grantOrScript() + " The script goes on where it broke off.");
+        }
+      }
+    }
+  }
+
+  private StorageException notCreated(Exception cause, String remedy) {
+    String user = connections.options().username();
+    return StorageException.fatal(
+        "the tables could not be created"
+            + (user.isEmpty() ? "" : " by user " + user)
+            + ": "
+            + SqlFailure.firstLine(cause),
+        remedy,
+        cause);
+  }
+
+  private String grantOrScript() {
+    return "Grant the right to create tables in the schema, or let an administrator run what"
+        + " './mq storage ddl --vendor "
+        + connections.dialect().vendor()
+        + "' prints.";
   }
 
   /** True if a migration failed and the database could not take it back as a whole. */
@@ -161,11 +218,7 @@ public final class Schema {
   }
 
   private int foundInFitServer(Connection connection) throws SQLException {
-    Optional<String> unfit = connections.dialect().unfit(connection);
-    if (unfit.isPresent()) {
-      throw StorageException.fatal(
-          unfit.get(), "Choose a database that docs/operating/databases.md lists.");
-    }
+    connections.dialect().requireFit(connection);
     int found = found(connection);
     Optional<String> narrow = connections.dialect().narrow(connection);
     if (narrow.isPresent() && found == NONE) {
@@ -198,8 +251,8 @@ public final class Schema {
 
   private int found(Connection connection) throws SQLException {
     try {
-      return new Sql(connection)
-          .first("select max(version) from " + part.versions(), row -> row.getInt(1))
+      String newest = "select max(version) from " + part.versions();
+      return Conflicts.repeated(() -> new Sql(connection).first(newest, row -> row.getInt(1)))
           .orElse(NONE);
     } catch (SQLException e) {
       if (SqlFailure.isMissingTable(e)) {

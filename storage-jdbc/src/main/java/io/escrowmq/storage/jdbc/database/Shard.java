@@ -2,7 +2,6 @@ package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.ShardLeases.ShardLease;
 import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
@@ -11,21 +10,10 @@ import java.sql.SQLException;
  */
 public record Shard(String schema, String cluster, ShardLease lease) {
 
-  /**
-   * Makes sure that the shard was given to nobody else since.
-   *
-   * @param lock how the lease's row is to be locked, for the end of the statement
-   * @throws StoreTakenOver if it was
-   */
-  public void require(Connection connection, String lock) throws SQLException {
-    String sql =
-        "select 1 from "
-            + SchemaNames.quoted(cluster)
-            + ".mq_lease where shard = ? and server = ? and epoch = ?"
-            + lock;
-    if (new Sql(connection)
-        .list(sql, row -> lease, lease.shard(), lease.server(), lease.epoch())
-        .isEmpty()) {
+  void require(Sql sql, String quotedCluster) throws SQLException {
+    String select =
+        "select 1 from " + quotedCluster + ".mq_lease where shard = ? and server = ? and epoch = ?";
+    if (sql.list(select, row -> lease, lease.shard(), lease.server(), lease.epoch()).isEmpty()) {
       throw new StoreTakenOver(
           "lease " + lease.epoch() + " of shard " + lease.shard() + " is over");
     }

@@ -29,16 +29,21 @@ public enum SqlFailure {
 
   private static final Set<String> RETRY_STATES =
       Set.of("40001", "40P01", "55P03", "57014", "HYT00");
+
+  /** Serialization failure, deadlock. */
+  private static final Set<String> CONFLICT_STATES = Set.of("40001", "40P01");
+
   private static final Set<String> FULL_STATES = Set.of("53100");
 
   /**
    * Connections used up, shut down, idle for too long, in a transaction for too long; read-only (a
-   * standby, or the primary of yesterday); and what H2 says of a database that was closed.
+   * standby, or the primary of yesterday); what H2 says of a database that was closed; and what
+   * CockroachDB says when it does not know itself whether a statement was carried out.
    */
   private static final Set<String> LOST_STATES =
       Set.of(
           "53300", "57P01", "57P02", "57P03", "57P04", "57P05", "25006", "25P03", "25P04", "90067",
-          "90098", "90121");
+          "90098", "90121", "40003");
 
   /** PostgreSQL's classes of insufficient resources, failures of its system and of itself. */
   private static final Set<String> UNABLE_CLASSES = Set.of("53", "58", "XX");
@@ -79,6 +84,19 @@ public enum SqlFailure {
       }
     }
     return REFUSED;
+  }
+
+  /** True if the transaction was rolled back because of another one, without a long wait. */
+  static boolean isConflict(SQLException failure) {
+    if (of(failure) != RETRY) {
+      return false;
+    }
+    for (Throwable cause : failure) {
+      if (cause instanceof SQLException one && CONFLICT_STATES.contains(state(one))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** True if the database says that it is starting or recovering: it will be there. */

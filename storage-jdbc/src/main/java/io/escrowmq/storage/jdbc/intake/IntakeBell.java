@@ -27,19 +27,17 @@ public final class IntakeBell {
 
   private final IntakeRows rows;
   private final Connections connections;
-  private final boolean calls;
   private @Nullable Connection listening;
   private boolean asleep;
 
   public IntakeBell(IntakeRows rows, Connections connections) {
     this.rows = rows;
     this.connections = connections;
-    this.calls = connections.dialect().intake().calls();
   }
 
   /** Waits, but not longer than until somebody calls. */
   public void await(Duration atMost, boolean idle) {
-    if (!idle || !calls) {
+    if (!idle || !calls()) {
       wake();
       pause(atMost);
       return;
@@ -58,6 +56,10 @@ public final class IntakeBell {
   public void close() {
     wake();
     drop();
+  }
+
+  private boolean calls() {
+    return connections.knownDialect().filter(dialect -> dialect.intake().calls()).isPresent();
   }
 
   private boolean sleep() {

@@ -9,7 +9,6 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.Dialect;
 import io.escrowmq.storage.jdbc.database.Readers;
-import io.escrowmq.storage.jdbc.database.SchemaNames;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.JsonProperties;
@@ -46,7 +45,6 @@ public final class IntakeRows {
           + " deliver_at_ms, enqueued_at_ms, defect";
 
   private final Readers readers;
-  private final Dialect dialect;
   private final IntakeScope scope;
   private final String owner;
   private final TimeSource time;
@@ -60,10 +58,8 @@ public final class IntakeRows {
    * @param owner which store takes them, for people and for other stores; empty for the one in the
    *     schema of the connections
    */
-  public IntakeRows(
-      Readers readers, Dialect dialect, IntakeScope scope, String owner, TimeSource time) {
+  public IntakeRows(Readers readers, IntakeScope scope, String owner, TimeSource time) {
     this.readers = readers;
-    this.dialect = dialect;
     this.scope = scope;
     this.owner = owner;
     this.time = time;
@@ -76,6 +72,10 @@ public final class IntakeRows {
 
   public Readers readers() {
     return readers;
+  }
+
+  private Dialect dialect() {
+    return readers.connections().dialect();
   }
 
   /** The name of one of the tables as it stands in statements. */
@@ -107,7 +107,7 @@ public final class IntakeRows {
                 + ddl());
       }
       readers
-          .read(sql -> dialect.intake().missingRights(sql, this::table))
+          .read(sql -> dialect().intake().missingRights(sql, this::table))
           .ifPresent(missing -> {
             throw StorageException.fatal(
                 "the server's role may not use the intake: " + missing,
@@ -123,7 +123,7 @@ public final class IntakeRows {
 
   /** Says what could be better, once. */
   private void advise() {
-    List<String> found = readers.read(sql -> dialect.intake().advice(sql, this::table));
+    List<String> found = readers.read(sql -> dialect().intake().advice(sql, this::table));
     if (!found.equals(advice)) {
       advice = found;
       found.forEach(sentence -> LOG.warn("{}: {}", table(""), sentence));
@@ -155,13 +155,13 @@ public final class IntakeRows {
 
   public List<IntakeRow> read(int maxRows, long maxBytes) {
     if (floor.asksForWriters(time.nanos())) {
-      readers.read(sql -> dialect.intake().writers(sql, table(""))).ifPresent(floor::writing);
+      readers.read(sql -> dialect().intake().writers(sql, table(""))).ifPresent(floor::writing);
     }
     String page =
         "select "
             + READABLE
             + " from (select *, sum(octet_length(body)) over (order by id) as bytes from (select *, "
-            + dialect.intake().defect()
+            + dialect().intake().defect()
             + " as defect from "
             + table("")
             + where()
@@ -174,18 +174,21 @@ public final class IntakeRows {
 
   /** Which rows there can be that belong here; its parameter is the floor's number. */
   private String where() {
-    return " where id > ?" + (scope.parts() == 1 ? "" : " and " + dialect.intake().inPart(scope));
+    return " where id > ?" + (scope.parts() == 1 ? "" : " and " + dialect().intake().inPart(scope));
   }
 
   /** Removes rows in a transaction of its own. */
   public void remove(MovedRows moved) {
     Long[] ids = moved.ids().toArray(Long[]::new);
     String delete =
-        "delete from " + table("") + " where enqueued_at_ms <= ? and " + dialect.isOneOf("id", ids);
+        "delete from "
+            + table("")
+            + " where enqueued_at_ms <= ? and "
+            + dialect().isOneOf("id", ids);
     int _ =
         readers.read(sql ->
             sql.update(
-                delete, moved.newestMs(), dialect.oneOf(sql.connection(), ColumnType.LONG, ids)));
+                delete, moved.newestMs(), dialect().oneOf(sql.connection(), ColumnType.LONG, ids)));
   }
 
   /** Puts a row aside. */
@@ -258,8 +261,9 @@ public final class IntakeRows {
   }
 
   private String findPrefix(Connection connection) throws SQLException {
-    String schema = scope.schema().isEmpty() ? connection.getSchema() : scope.schema();
-    return schema == null || schema.isEmpty() ? "" : SchemaNames.quoted(schema) + ".";
+    String schema =
+        scope.schema().isEmpty() ? readers.connections().schema(connection) : scope.schema();
+    return schema == null || schema.isEmpty() ? "" : readers.connections().quoted(schema) + ".";
   }
 
   private static IntakeRow row(ResultSet row) throws SQLException {
@@ -319,6 +323,6 @@ public final class IntakeRows {
 
   private String ddl() {
     String schema = scope.schema().isEmpty() ? "..." : scope.schema();
-    return "./mq intake ddl --vendor " + dialect.vendor() + " --schema " + schema;
+    return "./mq intake ddl --vendor " + dialect().vendor() + " --schema " + schema;
   }
 }

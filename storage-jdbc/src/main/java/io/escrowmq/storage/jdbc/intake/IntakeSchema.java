@@ -7,7 +7,7 @@ import java.util.List;
 /** The tables and functions with which applications leave messages, as a script. */
 public final class IntakeSchema {
 
-  private static final List<String> VENDORS = List.of("postgresql", "h2");
+  private static final List<String> VENDORS = List.of("postgresql", "postgresql-plain", "h2");
 
   private IntakeSchema() {}
 

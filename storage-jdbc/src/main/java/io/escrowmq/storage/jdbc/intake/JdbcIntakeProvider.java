@@ -5,12 +5,10 @@ import io.escrowmq.spi.storage.IntakeProvider;
 import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.Connections;
-import io.escrowmq.storage.jdbc.database.Dialect;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.Readers;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Intake tables in the databases that have a dialect. */
@@ -37,11 +35,10 @@ public final class JdbcIntakeProvider implements IntakeProvider {
     Map<String, String> own = new HashMap<>(options);
     String schema = own.remove(SCHEMA);
     own.put("reader-connections", CONNECTIONS);
-    JdbcOptions jdbc = JdbcOptions.of(own);
-    Connections connections = new Connections(jdbc, Dialect.of(jdbc.url()), Optional.empty());
+    Connections connections = new Connections(JdbcOptions.of(own));
     Readers readers = new Readers(connections);
     IntakeScope scope = IntakeScope.all(schema == null ? "" : schema);
-    IntakeRows rows = new IntakeRows(readers, connections.dialect(), scope, store, time);
+    IntakeRows rows = new IntakeRows(readers, scope, store, time);
     return new JdbcForeignIntake(readers, rows, new IntakeBell(rows, connections));
   }
 }

@@ -5,6 +5,7 @@ import io.escrowmq.storage.jdbc.database.StoreTakenOver;
 import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 
 /**
  * The table {@code mq_group}: one row for each committed group, with what was given out last. The
@@ -13,8 +14,14 @@ import java.sql.SQLException;
  *
  * <p>Rows are added and later deleted, never updated: a row that every commit updates slows down
  * without end while somebody's old snapshot forbids the database to clear away its old versions.
+ *
+ * @param guarded whether each row looks for later ones. A former owner that kept its connection
+ *     needs that: after a long pause, the row of its next number has been deleted again
  */
-record GroupLog(Sql sql) {
+record GroupLog(Sql sql, boolean guarded) {
+
+  /** The epoch of the first row, and of one by which an owner says that it leaves. */
+  static final long NOBODY = 0;
 
   /** Rows that stay at least. */
   private static final int KEPT = 1_000;
@@ -26,15 +33,30 @@ record GroupLog(Sql sql) {
       "select group_no, epoch, last_position, last_version, last_queue_id, store_ms,"
           + " visible_messages, visible_bytes, holds from mq_group order by group_no desc"
           + " fetch first 1 rows only";
-  private static final String WRITE =
+  private static final String INSERT =
       "insert into mq_group (group_no, epoch, last_position, last_version, last_queue_id, store_ms,"
-          + " visible_messages, visible_bytes, holds) values (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+          + " visible_messages, visible_bytes, holds) ";
+  private static final String WRITE = INSERT + "values (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+  private static final String WRITE_IF_NEXT =
+      INSERT
+          + "select next_no, ?, ?, ?, ?, ?, ?, ?, ? from (select max(group_no) + 1 as next_no from"
+          + " mq_group) g where next_no = ?";
 
   /** Between two bounds, so that what was deleted before is not looked at again. */
   private static final String TRIM = "delete from mq_group where group_no > ? and group_no <= ?";
 
   /** The newest row, and the epoch of the session that wrote it. */
-  record Newest(long epoch, Counters counters) {}
+  record Newest(long epoch, Counters counters) {
+
+    long number() {
+      return counters.lastGroup;
+    }
+
+    /** Higher than all before it: no epoch is higher than the number of its first group. */
+    long nextEpoch() {
+      return (epoch == NOBODY ? number() : epoch) + 1;
+    }
+  }
 
   Newest newest() throws SQLException {
     return sql.first(READ, GroupLog::read)
@@ -56,25 +78,36 @@ record GroupLog(Sql sql) {
 
   /** Adds the row of the last group; {@link StoreTakenOver} if another session has written it. */
   void add(long epoch, Counters counters) throws SQLException {
-    try {
-      sql.update(
-          WRITE,
-          counters.lastGroup,
-          epoch,
-          counters.lastPosition,
-          counters.lastVersion,
-          counters.lastQueueId,
-          counters.storeMs,
-          counters.visibleMessages,
-          counters.visibleBytes,
-          counters.holds);
-    } catch (SQLException e) {
-      throw SqlFailure.isDuplicate(e)
-          ? new StoreTakenOver("group " + counters.lastGroup + " is not of epoch " + epoch)
-          : e;
+    if (!insert(epoch, counters)) {
+      throw new StoreTakenOver("group " + counters.lastGroup + " is not of epoch " + epoch);
     }
     if (counters.lastGroup % STEP == 0) {
       sql.update(TRIM, counters.lastGroup - KEPT - STEP, counters.lastGroup - KEPT);
+    }
+  }
+
+  private boolean insert(long epoch, Counters counters) throws SQLException {
+    List<Object> values =
+        List.of(
+            epoch,
+            counters.lastPosition,
+            counters.lastVersion,
+            counters.lastQueueId,
+            counters.storeMs,
+            counters.visibleMessages,
+            counters.visibleBytes,
+            counters.holds);
+    try {
+      int added =
+          guarded
+              ? sql.update(WRITE_IF_NEXT, values, counters.lastGroup)
+              : sql.update(WRITE, counters.lastGroup, values);
+      return added == 1;
+    } catch (SQLException e) {
+      if (SqlFailure.isDuplicate(e)) {
+        return false;
+      }
+      throw e;
     }
   }
 }

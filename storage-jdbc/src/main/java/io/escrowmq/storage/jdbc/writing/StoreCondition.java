@@ -3,6 +3,7 @@ package io.escrowmq.storage.jdbc.writing;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.storage.jdbc.database.CommitDurability;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.database.StoreTakenOver;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,8 +109,11 @@ public final class StoreCondition {
     worsen(
         StorageHealth.State.DOWN,
         "the database cannot be used: " + SqlFailure.firstLine(reason),
-        "Check that it is up and reachable with the configured URL; the engine reconnects by"
-            + " itself.");
+        reason instanceof StoreTakenOver
+            ? "Look for another server on the same tables. If this one is to have them, stop the"
+                + " other one and restart this one."
+            : "Check that it is up and reachable with the configured URL; the engine reconnects by"
+                + " itself.");
   }
 
   public void full(String reason) {

@@ -2,7 +2,7 @@ package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.jdbc.database.Connections;
+import io.escrowmq.storage.jdbc.database.Conflicts;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.writing.WriterSession.Prepared;
 import java.sql.SQLException;
@@ -25,7 +25,7 @@ public final class Writer implements Runnable {
   private static final long IDLE_MS = 1_000;
   private static final long RECONNECT_MS = 250;
 
-  private final Connections connections;
+  private final StoreClaim claim;
   private final OwnerCache cache;
   private final JobQueue jobs;
   private final Receipts receipts;
@@ -37,14 +37,19 @@ public final class Writer implements Runnable {
   /** The last reason for a refusal that was logged. */
   private String complaint = "";
 
+  /** The newest group when the writer last looked, and since when it is the newest. */
+  private long newestGroup;
+
+  private long newestSinceNs;
+
   public Writer(
-      Connections connections,
+      StoreClaim claim,
       WriterSession session,
       OwnerCache cache,
       JobQueue jobs,
       Receipts receipts,
       World world) {
-    this.connections = connections;
+    this.claim = claim;
     this.session = session;
     this.cache = cache;
     this.jobs = jobs;
@@ -69,6 +74,7 @@ public final class Writer implements Runnable {
       watchdog.begins(group);
       try {
         work(group);
+        showLife();
       } catch (RuntimeException e) {
         LOG.error("the writer met a defect; the group is refused", e);
         lose(e);
@@ -79,7 +85,28 @@ public final class Writer implements Runnable {
     }
     WriterSession last = session;
     if (last != null) {
+      try {
+        last.leave();
+      } catch (SQLException e) {
+        LOG.info(
+            "the next server will wait a few seconds for the store: {}", SqlFailure.firstLine(e));
+      }
       close(last);
+    }
+  }
+
+  /** A writer that is busy with batches that change nothing has to add rows like an idle one. */
+  private void showLife() {
+    WriterSession open = session;
+    if (open == null || !open.showsLife()) {
+      return;
+    }
+    long nowNs = time.nanos();
+    if (open.counters().lastGroup != newestGroup) {
+      newestGroup = open.counters().lastGroup;
+      newestSinceNs = nowNs;
+    } else if (nowNs - newestSinceNs >= TimeUnit.MILLISECONDS.toNanos(IDLE_MS)) {
+      ask();
     }
   }
 
@@ -172,7 +199,7 @@ public final class Writer implements Runnable {
     }
     switch (kind) {
       case RETRY -> {
-        if (attempt < MOST_ATTEMPTS) {
+        if (attempt < MOST_ATTEMPTS || Conflicts.again(failure, attempt)) {
           write(group, attempt + 1);
         } else {
           fail(group, SqlFailure.notWritten(SqlFailure.firstLine(failure)));
@@ -219,7 +246,8 @@ public final class Writer implements Runnable {
     long group = prepared.overlay().counters.lastGroup;
     lose(failure);
     long begunNs = time.nanos();
-    long patienceNs = TimeUnit.MILLISECONDS.toNanos(connections.options().inDoubtTimeoutMs());
+    long patienceNs =
+        TimeUnit.MILLISECONDS.toNanos(claim.connections().options().inDoubtTimeoutMs());
     while (!reconnect() && time.nanos() - begunNs < patienceNs) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RECONNECT_MS));
     }
@@ -246,7 +274,7 @@ public final class Writer implements Runnable {
       return;
     }
     try {
-      boolean more = chore.work().run(open);
+      boolean more = open.repeated(chore.work());
       condition.written(open.counters());
       chore.done().complete(more);
     } catch (SQLException e) {
@@ -265,7 +293,7 @@ public final class Writer implements Runnable {
       return true;
     }
     try {
-      WriterSession opened = WriterSession.open(connections, cache.heads(), cache.buckets());
+      WriterSession opened = WriterSession.open(claim, cache);
       session = opened;
       condition.up(opened.durability());
       receipts.tell(opened.grown());

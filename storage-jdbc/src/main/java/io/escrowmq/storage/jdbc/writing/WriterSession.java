@@ -4,14 +4,15 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.storage.jdbc.buckets.Buckets;
 import io.escrowmq.storage.jdbc.database.CommitDurability;
-import io.escrowmq.storage.jdbc.database.Connections;
+import io.escrowmq.storage.jdbc.database.Conflicts;
 import io.escrowmq.storage.jdbc.database.Dialect;
-import io.escrowmq.storage.jdbc.database.StoreTakenOver;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.Heads;
 import io.escrowmq.storage.jdbc.rows.QueueHead;
 import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +44,7 @@ public final class WriterSession {
     this.dialect = dialect;
     this.heads = heads;
     this.buckets = buckets;
-    this.groups = new GroupLog(new Sql(connection));
+    this.groups = groupLog(connection, dialect);
     this.found = found;
     this.counters = counters;
   }
@@ -82,33 +83,33 @@ public final class WriterSession {
   /**
    * Connects, takes the store over unless another server has it, and reads its heads and counters.
    */
-  public static WriterSession open(Connections connections, Heads heads, Buckets buckets)
+  public static WriterSession open(StoreClaim claim, OwnerCache cache) throws SQLException {
+    return Conflicts.repeated(() -> open(claim, cache.heads(), cache.buckets()));
+  }
+
+  private static WriterSession open(StoreClaim claim, Heads heads, Buckets buckets)
       throws SQLException {
-    Dialect dialect = connections.dialect();
-    Connection connection = connections.open("writer");
+    Connection connection = claim.connections().open("writer");
     try {
+      Dialect dialect = claim.connections().dialect();
+      GroupLog groups = groupLog(connection, dialect);
+      claim.begin(connection, groups);
       dialect.prepareWriter(connection);
       CommitDurability durability = CommitDurability.of(dialect, connection);
-      if (connections.shard().isPresent()) {
-        connections.shard().get().require(connection, "");
-      }
-      own(connections, connection);
       connection.setAutoCommit(false);
-      if (connections.shard().isPresent()) {
-        // Locked until the new epoch is committed: nobody else can be given the shard in between.
-        connections.shard().get().require(connection, " for share");
-      }
-      GroupLog groups = new GroupLog(new Sql(connection));
       GroupLog.Newest newest = groups.newest();
+      claim.follow(connection, newest);
       Counters counters = newest.counters().copy();
       counters.lastGroup++;
       // From here on nobody else can commit a group that this session does not know of.
-      groups.add(newest.epoch() + 1, counters);
+      groups.add(newest.nextEpoch(), counters);
       Rotation rotation = Rotation.begin(connection, dialect, buckets, counters.lastPosition);
-      Map<QueueId, Long> grown = readHeads(connection, heads, buckets);
+      Map<QueueId, QueueHead> ends = QueueEnds.read(connection, buckets.all());
+      claim.tries(newest.nextEpoch());
       connection.commit();
       dialect.harden(connection, true);
-      Found found = new Found(newest, grown, rotation, durability);
+      claim.succeeded();
+      Found found = new Found(newest, publish(ends, heads), rotation, durability);
       return new WriterSession(connection, dialect, heads, buckets, found, counters);
     } catch (SQLException | RuntimeException e) {
       connection.close();
@@ -116,19 +117,8 @@ public final class WriterSession {
     }
   }
 
-  private static void own(Connections connections, Connection connection) throws SQLException {
-    Dialect dialect = connections.dialect();
-    if (dialect.own(connection)) {
-      return;
-    }
-    // Under a lease, whoever still holds the lock has lost the shard: stopped, hung or cut off.
-    if (connections.shard().isPresent()) {
-      dialect.evict(connection);
-      if (dialect.own(connection)) {
-        return;
-      }
-    }
-    throw new StoreTakenOver("the store is locked");
+  private static GroupLog groupLog(Connection connection, Dialect dialect) {
+    return new GroupLog(new Sql(connection), dialect.locks().isEmpty());
   }
 
   /** The last group before this session, and who wrote it. */
@@ -142,7 +132,7 @@ public final class WriterSession {
   }
 
   public long epoch() {
-    return found.newest.epoch() + 1;
+    return found.newest.nextEpoch();
   }
 
   /** The queues that had more messages than was known, with their next offsets. */
@@ -209,7 +199,7 @@ public final class WriterSession {
   }
 
   public void commit(Prepared prepared) throws SQLException {
-    connection.commit();
+    commit();
     if (prepared.changes()) {
       dialect.harden(connection, prepared.durable());
       counters = prepared.overlay().counters;
@@ -222,9 +212,21 @@ public final class WriterSession {
 
   /** Commits a chore that changed the counters. */
   public void commit(Counters changed) throws SQLException {
-    connection.commit();
+    commit();
     dialect.harden(connection, true);
     counters = changed;
+  }
+
+  /** "Again" only of what is certainly undone; of the rest, the next session has to find out. */
+  private void commit() throws SQLException {
+    try {
+      connection.commit();
+    } catch (SQLException e) {
+      if (SqlFailure.of(e) == SqlFailure.RETRY && !dialect.isUndone(e)) {
+        throw new SQLNonTransientConnectionException(SqlFailure.firstLine(e), "08007", e);
+      }
+      throw e;
+    }
   }
 
   /** Writes the counters as the next group, if the store is still this session's. */
@@ -233,12 +235,15 @@ public final class WriterSession {
     groups.add(epoch(), changed);
   }
 
+  /** True if other servers take the store when this session adds no rows for a while. */
+  public boolean showsLife() {
+    return groups.guarded();
+  }
+
   /** Finds out whether the database answers, and shows other servers that this one does. */
   public void ask() throws SQLException {
-    if (dialect.showsLife()) {
-      Counters same = counters.copy();
-      write(same);
-      commit(same);
+    if (showsLife()) {
+      mark(epoch());
       return;
     }
     new Sql(connection).execute("select 1");
@@ -249,16 +254,47 @@ public final class WriterSession {
     connection.rollback();
   }
 
+  /** Tells the next server, if no lock does, that it need not wait for this one. */
+  public void leave() throws SQLException {
+    if (showsLife()) {
+      mark(GroupLog.NOBODY);
+    }
+  }
+
+  /** Commits a group that changes nothing. */
+  private void mark(long epoch) throws SQLException {
+    boolean _ =
+        repeated(_ -> {
+          Counters same = counters.copy();
+          same.lastGroup++;
+          groups.add(epoch, same);
+          commit(same);
+          return false;
+        });
+  }
+
+  /** Does work that ends its transaction itself, and again after each conflict. */
+  public boolean repeated(Job.Work work) throws SQLException {
+    return Conflicts.repeated(() -> {
+      try {
+        return work.run(this);
+      } catch (SQLException e) {
+        if (SqlFailure.of(e) == SqlFailure.RETRY) {
+          rollback();
+        }
+        throw e;
+      }
+    });
+  }
+
   /** Gives the connection and with it the store back. */
   public void close() throws SQLException {
     connection.close();
   }
 
   /** Publishes the heads; the next offsets of queues that had more messages than was known. */
-  private static Map<QueueId, Long> readHeads(Connection connection, Heads heads, Buckets buckets)
-      throws SQLException {
+  private static Map<QueueId, Long> publish(Map<QueueId, QueueHead> found, Heads heads) {
     Map<QueueId, Long> grown = new HashMap<>();
-    Map<QueueId, QueueHead> found = QueueEnds.read(connection, buckets.all());
     found.forEach((queue, head) -> {
       if (head.next() > heads.bounds(queue).max()) {
         grown.put(queue, head.next());

@@ -10,6 +10,6 @@ class MariaDbContractTest extends WholeContract {
 
   @Override
   protected EngineUnderTest engine() {
-    return new MariaDbEngine();
+    return DatabaseEngine.mariaDb();
   }
 }

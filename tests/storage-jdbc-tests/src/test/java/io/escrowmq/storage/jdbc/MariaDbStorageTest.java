@@ -18,10 +18,9 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.storage.jdbc.database.Connections;
-import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.MariaDbDialect;
 import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.rows.Sql;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -31,12 +30,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -306,29 +303,21 @@ class MariaDbStorageTest {
     }
   }
 
-  /** Some versions of Galera refuse {@code get_lock} with error 1235, as any MariaDB does this. */
-  @Test
-  void withoutLocksTheRowsOfItsOwnerTellThatAStoreIsInUse() {
-    String unsupported = "select 1 in (select group_no from mq_group limit 1)";
-    Map<String, String> options =
-        Map.of("url", url(), "own-timeout-ms", "0", "retention-interval-ms", "0");
-    StorageSettings settings = StorageSettings.defaults(directory).withOptions(options);
-    Supplier<Storage> opening =
-        () ->
-            JdbcStorage.open(
-                settings,
-                StorageContext.system(),
-                new Connections(
-                    JdbcOptions.of(options), new MariaDbDialect(unsupported), Optional.empty()));
-    try (Storage owner = opening.get()) {
-      assertThat(append(owner, "mine")).isZero();
-      assertThatThrownBy(opening::get)
-          .isInstanceOf(StorageException.Unavailable.class)
-          .hasMessageContaining("open in another server");
-      assertThat(append(owner, "still mine")).isEqualTo(1);
-    }
-    try (Storage heir = opening.get()) {
-      assertThat(append(heir, "inherited")).isEqualTo(2);
+  @ParameterizedTest
+  @CsvSource({"8.0.11-TiDB-v8.5.0, TiDB", "5.7.25-OceanBase_CE-v4.3.5.6, OceanBase"})
+  void aProductWithoutADialectIsNamedAndLeftAlone(String version, String name) throws SQLException {
+    try (DevMariaDb other = DevMariaDb.start("--version=" + version)) {
+      String url = other.url("bank");
+      assertThatThrownBy(() -> open(Map.of("url", url)))
+          .isInstanceOfSatisfying(
+              StorageException.Unavailable.class,
+              e -> {
+                assertThat(e).hasMessageContainingAll("is " + name, version, "no dialect");
+                assertThat(e.remedy()).contains("Galera", "CockroachDB");
+              });
+      try (Connection connection = DriverManager.getConnection(url)) {
+        assertThat(new Sql(connection).list("show tables", row -> row.getString(1))).isEmpty();
+      }
     }
   }
 
@@ -372,16 +361,11 @@ class MariaDbStorageTest {
   }
 
   private void execute(String script) {
-    try (Connection connection = DriverManager.getConnection(url() + "&allowMultiQueries=true");
-        Statement statement = connection.createStatement()) {
-      statement.execute(script);
-    } catch (SQLException e) {
-      throw new IllegalStateException("the test database refused " + script, e);
-    }
+    MariaDbServer.execute(url(), script);
   }
 
   private Storage open(Map<String, String> more) {
-    Map<String, String> options = new HashMap<>(new MariaDbEngine().options(directory));
+    Map<String, String> options = new HashMap<>(DatabaseEngine.mariaDb().options(directory));
     options.putAll(more);
     return new JdbcStorageProvider()
         .open(StorageSettings.defaults(directory).withOptions(options), StorageContext.system());

@@ -45,11 +45,12 @@ class PostgresBucketsTest {
   private static final int BODY_BYTES = 16 * 1024;
 
   @TempDir Path directory;
-  private StorageFixture fixture = new StorageFixture(new PostgresEngine(true), Path.of("."));
+  private StorageFixture fixture =
+      new StorageFixture(DatabaseEngine.preparedPostgres(), Path.of("."));
 
   @BeforeEach
   void prepare() {
-    fixture = new StorageFixture(new PostgresEngine(true), directory);
+    fixture = new StorageFixture(DatabaseEngine.preparedPostgres(), directory);
   }
 
   @AfterEach

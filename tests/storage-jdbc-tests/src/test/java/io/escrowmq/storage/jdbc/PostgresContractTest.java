@@ -8,6 +8,6 @@ class PostgresContractTest extends WholeContract {
 
   @Override
   protected EngineUnderTest engine() {
-    return new PostgresEngine(true);
+    return DatabaseEngine.preparedPostgres();
   }
 }

@@ -57,9 +57,24 @@ public final class PostgresServer {
     return Running.URL + schema;
   }
 
-  private static String schemaOf(Path store) {
+  /** The name of the schema, or of the database, that belongs to this store. */
+  static String schemaOf(Path store) {
     byte[] path = store.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8);
     return "s" + UUID.nameUUIDFromBytes(path).toString().replace("-", "");
+  }
+
+  /**
+   * The same as {@link #urlFor} in a database that is as a distributed one: transactions are
+   * serializable, and the role may not call any function for advisory locks.
+   */
+  static synchronized String plainUrlFor(Path store) {
+    String schema = schemaOf(store);
+    try (Statement statement = Plain.OWNER.createStatement()) {
+      statement.execute("create schema if not exists " + schema);
+    } catch (SQLException e) {
+      throw new IllegalStateException("the test database refused the schema " + schema, e);
+    }
+    return Plain.URL + schema;
   }
 
   /** Runs a statement as the database's administrator. */
@@ -72,18 +87,37 @@ public final class PostgresServer {
     }
   }
 
+  private static Connection connect(String url) {
+    try {
+      return DriverManager.getConnection(url);
+    } catch (SQLException e) {
+      throw new IllegalStateException("the embedded PostgreSQL takes no connection", e);
+    }
+  }
+
+  /** Made by the first use. */
+  private static final class Plain {
+    private static final String URL = make();
+    private static final Connection OWNER = connect(URL);
+
+    private static String make() {
+      execute(Running.URL, "create role plain login");
+      execute(Running.URL, "alter role plain set default_transaction_isolation = serializable");
+      execute(Running.URL, "create database plain owner plain");
+      String url = Running.URL.replace("/postgres?", "/plain?");
+      execute(
+          url,
+          "do $$ declare f regprocedure; begin for f in select oid from pg_proc where proname like"
+              + " '%advisory%' loop execute format('revoke execute on function %s from public', f);"
+              + " end loop; end $$");
+      return url.replace("user=postgres", "user=plain");
+    }
+  }
+
   /** Started by the first use. */
   private static final class Running {
     private static final String URL = start();
-    private static final Connection ADMINISTRATOR = connect();
-
-    private static Connection connect() {
-      try {
-        return DriverManager.getConnection(URL);
-      } catch (SQLException e) {
-        throw new IllegalStateException("the embedded PostgreSQL takes no connection", e);
-      }
-    }
+    private static final Connection ADMINISTRATOR = connect(URL);
 
     private static String start() {
       try {

@@ -39,7 +39,8 @@ class PostgresSmallBucketsTest extends EngineSuites {
 
     @Override
     public Map<String, String> options(Path directory) {
-      Map<String, String> options = new HashMap<>(new PostgresEngine(true).options(directory));
+      Map<String, String> options =
+          new HashMap<>(DatabaseEngine.preparedPostgres().options(directory));
       options.put("bucket-bytes", Integer.toString(BUCKET_BYTES));
       // A group is in one bucket.
       options.put("group-bytes", Integer.toString(BUCKET_BYTES));

@@ -307,7 +307,7 @@ class PostgresStorageTest {
   }
 
   private Storage open(Map<String, String> more) {
-    Map<String, String> options = new HashMap<>(new PostgresEngine().options(directory));
+    Map<String, String> options = new HashMap<>(DatabaseEngine.postgres().options(directory));
     options.putAll(more);
     return new JdbcStorageProvider()
         .open(StorageSettings.defaults(directory).withOptions(options), StorageContext.system());

@@ -14,7 +14,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.sql.SQLException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -37,8 +36,7 @@ final class ConnectionsTest {
                   "jdbc:postgresql://127.0.0.1:" + database.getLocalPort() + "/x?sslmode=disable",
                   "own-timeout-ms",
                   "1"));
-      Connections connections =
-          new Connections(options, Dialect.of(options.url()), Optional.empty());
+      Connections connections = new Connections(options);
       assertThatExceptionOfType(SQLException.class)
           .isThrownBy(() -> connections.await(TimeSource.system()).close())
           .returns(WRONG_PASSWORD, SQLException::getSQLState);

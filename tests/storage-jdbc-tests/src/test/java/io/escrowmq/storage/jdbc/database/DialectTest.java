@@ -7,27 +7,83 @@ import io.escrowmq.spi.storage.HoldId;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.Collections;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What dialects decide without a database. */
 class DialectTest {
 
+  private static final Dialect MARIADB = new MariaDbDialect(new Product(Product.Kind.MARIADB, ""));
+
   @ParameterizedTest
   @CsvSource({
-    "jdbc:postgresql://db/bank, postgresql, jdbc:postgresql://db/bank",
-    "jdbc:mariadb://db/bank, mariadb, jdbc:mariadb://db/bank",
-    "jdbc:mysql://db/bank?useSsl=true, mariadb, jdbc:mariadb://db/bank",
-    "jdbc:h2:file:./x;USER=a, h2, jdbc:h2:file:./x;USER=a"
+    "jdbc:postgresql://db/bank, PostgresDriver, jdbc:postgresql://db/bank",
+    "jdbc:mariadb://db/bank, MariaDbDriver, jdbc:mariadb://db/bank",
+    "jdbc:mysql://db/bank?useSsl=true, MariaDbDriver, jdbc:mariadb://db/bank",
+    "jdbc:h2:file:./x;USER=a, H2Driver, jdbc:h2:file:./x;USER=a"
   })
-  void theUrlChoosesTheDialect(String url, String vendor, String used) {
+  void theUrlChoosesTheDriver(String url, String driver, String used) {
     JdbcUrl taken = JdbcUrl.of(url);
-    Dialect dialect = Dialect.of(taken);
-    assertThat(dialect.vendor()).isEqualTo(vendor);
+    assertThat(Driver.of(taken).getClass().getSimpleName()).isEqualTo(driver);
     assertThat(taken.text()).isEqualTo(used);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"postgresql", "postgresql-plain", "mariadb", "h2"})
+  void eachDialectHasItsScript(String vendor) {
     assertThat(Schema.vendors()).contains(vendor);
     assertThat(Schema.script(vendor)).contains("mq_schema");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "PostgreSQL 18.1 on x86_64-pc-linux-gnu, compiled by gcc | POSTGRESQL",
+        "PostgreSQL 15.2-YB-2.25.1.0-b0 on x86_64-pc-linux-gnu | YUGABYTEDB",
+        "CockroachDB CCL v25.4.0 (x86_64-pc-linux-gnu, built 2025/10/28) | COCKROACHDB"
+      })
+  void aServerWithTheProtocolOfPostgresSaysWhatItIs(String version, Product.Kind kind) {
+    assertThat(Product.likePostgres(version).kind()).isEqualTo(kind);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.11.19-MariaDB-0+deb12u1, MARIADB",
+    "8.4.2, MYSQL",
+    "8.0.11-TiDB-v8.5.0, TIDB",
+    "5.7.25-OceanBase_CE-v4.3.5.6, OCEANBASE"
+  })
+  void aServerWithTheProtocolOfMySqlSaysWhatItIs(String version, Product.Kind kind) {
+    assertThat(Product.likeMySql(version).kind()).isEqualTo(kind);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "jdbc:postgresql://db/bank, cockroach, must be auto or postgresql-plain",
+    "jdbc:mariadb://db/bank, postgresql-plain, needs a URL with jdbc:postgresql:"
+  })
+  void aDialectThatCannotBeIsRefused(String url, String dialect, String why) {
+    assertThatThrownBy(() -> JdbcOptions.of(Map.of("url", url, "dialect", dialect)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(why);
+  }
+
+  /** Only what is certainly undone may be written again without a look. */
+  @Test
+  void aCommitThatFailedMayHaveHappenedOnSeveralNodes() {
+    SQLException deadlock = new SQLException("deadlock", "40001", 1213);
+    SQLException timeOut = new SQLException("cancelled", "57014");
+    Dialect plain = new PlainDialect(Product.Kind.YUGABYTEDB);
+
+    assertThat(MARIADB.isUndone(deadlock)).isTrue();
+    assertThat(new MariaDbDialect(new Product(Product.Kind.GALERA, "")).isUndone(deadlock))
+        .isFalse();
+    assertThat(plain.isUndone(deadlock)).isTrue();
+    assertThat(plain.isUndone(timeOut)).isFalse();
   }
 
   @Test
@@ -48,16 +104,16 @@ class DialectTest {
         "jdbc:mariadb://address=(host=a)(port=1),b/bank jdbc:mariadb://address=(host=a)(port=1)/bank jdbc:mariadb://b/bank"
       })
   void eachHostOfMariaDbIsAskedWhetherItTakesWrites(String url, String first, String second) {
-    assertThat(MariaDbDialect.hosts(JdbcUrl.of(url).text())).containsExactly(first, second);
+    assertThat(new MariaDbDriver().hosts(JdbcUrl.of(url))).containsExactly(first, second);
   }
 
   @Test
   void listsOfIdsHaveFewLengths() {
     HoldId id = new HoldId(0x8000000000000001L, -2);
     Object[] three = {Ids.uuid(id), Ids.uuid(id), Ids.uuid(id)};
-    assertThat(new MariaDbDialect().isOneOf("hold_id", three)).isEqualTo("hold_id in (?,?,?,?)");
+    assertThat(MARIADB.isOneOf("hold_id", three)).isEqualTo("hold_id in (?,?,?,?)");
     Object[] many = Collections.nCopies(257, Ids.uuid(id)).toArray();
-    assertThat(new MariaDbDialect().isOneOf("hold_id", many))
+    assertThat(MARIADB.isOneOf("hold_id", many))
         .startsWith("hold_id in (x'8000000000000001fffffffffffffffe',x'")
         .doesNotContain("?");
   }
@@ -77,6 +133,8 @@ class DialectTest {
     "08004, 1040, LOST", // too many connections
     "23000, 4025, REFUSED", // check constraint
     "22001, 1406, REFUSED", // too long
+    "08S01, 1047, LOST", // Galera: the node has no majority
+    "40003, 0, LOST", // CockroachDB: it does not know the outcome
     "57P01, 0, LOST", // PostgreSQL: shutdown
     "40P01, 0, RETRY", // PostgreSQL: deadlock
     "25006, 0, LOST", // PostgreSQL: read-only

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +24,7 @@ public class ReadersTest {
     String alias = "CREATE ALIAS IF NOT EXISTS OPENS FOR \"" + ReadersTest.class.getName();
     String url = "jdbc:h2:mem:readers;INIT=" + alias + ".open\"\\;CALL OPENS()";
     JdbcOptions options = JdbcOptions.of(Map.of("url", url));
-    Readers readers =
-        new Readers(new Connections(options, Dialect.of(options.url()), Optional.empty()));
+    Readers readers = new Readers(new Connections(options));
     OPENING.await();
     Thread closing = Thread.ofVirtual().start(readers::close);
     assertThat(closing.join(Duration.ofMillis(300))).isFalse();

@@ -1,0 +1,150 @@
+package io.escrowmq.dev.mariadb;
+
+import static java.util.stream.Collectors.joining;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Three MariaDB servers on the loopback address that replicate with Galera. Their administrator is
+ * {@code root} without a password. They end with the JVM at the latest. Not thread-safe, but for
+ * the URLs.
+ */
+public final class DevGalera implements AutoCloseable {
+
+  public static final int NODES = 3;
+
+  private static final String IN_STEP =
+      "select variable_value = 'Synced' from information_schema.global_status where variable_name"
+          + " = 'wsrep_local_state_comment'";
+
+  private static final Pattern POSITION = Pattern.compile("Recovered position: (\\S+)");
+
+  /** A node that is gone is given up after two seconds instead of five. */
+  private static final String TIMES =
+      "evs.keepalive_period=PT0.5S;evs.inactive_check_period=PT0.25S;evs.suspect_timeout=PT2S";
+
+  private final Path library;
+  private final List<Node> nodes = Stream.generate(Node::new).limit(NODES).toList();
+
+  /** A server, and its ports for the group, for what it has missed, and for a whole copy. */
+  private record Node(MariaDbProcess server, int groupPort, int catchUpPort, int copyPort) {
+
+    Node() {
+      this(
+          new MariaDbProcess(user()),
+          MariaDbProcess.freePort(),
+          MariaDbProcess.freePort(),
+          MariaDbProcess.freePort());
+    }
+
+    /** Started by root, rsync becomes nobody, and has to write the data of a new node. */
+    private static String user() {
+      String self = System.getProperty("user.name");
+      return self.equals("root") ? "nobody" : self;
+    }
+  }
+
+  private DevGalera(Path library) {
+    this.library = library;
+  }
+
+  /**
+   * Starts the cluster; about twenty seconds.
+   *
+   * @throws IllegalStateException if the machine has no MariaDB or no Galera, with what to install,
+   *     or if they do not start
+   */
+  public static DevGalera start() {
+    Path library =
+        Binaries.galera()
+            .orElseThrow(() ->
+                new IllegalStateException(
+                    "no libgalera_smm.so; install it, for example: apt-get install galera-4 rsync"));
+    DevGalera cluster = new DevGalera(library);
+    cluster.nodes.getFirst().server.install();
+    cluster.start(0, "--wsrep-new-cluster");
+    for (int node = 1; node < NODES; node++) {
+      cluster.start(node);
+    }
+    return cluster;
+  }
+
+  /**
+   * JDBC URL of a database, which is created if it does not exist. It names all nodes.
+   *
+   * @param first the node that it names first, from 0; must be running
+   * @param database lower-case letters, digits and underscores
+   */
+  public String url(int first, String database) {
+    nodes.get(first).server.execute("create database if not exists " + database);
+    return IntStream.range(first, first + NODES)
+        .mapToObj(node -> "127.0.0.1:" + nodes.get(node % NODES).server.port())
+        .collect(joining(",", "jdbc:mariadb://", "/" + database + "?user=root"));
+  }
+
+  /** JDBC URL of one node alone, without a database. */
+  public String nodeUrl(int node) {
+    return nodes.get(node).server.url("");
+  }
+
+  /** SIGKILL; returns when the process is gone. */
+  public void kill(int node) {
+    nodes.get(node).server.kill();
+  }
+
+  /** Starts a node that was killed, as a service manager does; returns when it is in step. */
+  public void restart(int node) {
+    String said = nodes.get(node).server.runOnce(options(node, "--wsrep-recover"));
+    Matcher position = POSITION.matcher(said);
+    if (!position.find()) {
+      throw new IllegalStateException("node " + node + " does not know where it was:\n" + said);
+    }
+    start(node, "--wsrep-start-position=" + position.group(1));
+  }
+
+  /** Ends the servers and deletes their data. */
+  @Override
+  public void close() {
+    nodes.forEach(node -> node.server.close());
+  }
+
+  /** Runs a cluster until SIGTERM; the first line of the output is its JDBC URL. */
+  public static void main(String[] arguments) throws InterruptedException {
+    System.out.println(start().url(0, "escrowmq"));
+    System.out.flush();
+    new CountDownLatch(1).await();
+  }
+
+  private void start(int node, String... more) {
+    nodes.get(node).server.start(options(node, more), IN_STEP);
+  }
+
+  private List<String> options(int number, String... more) {
+    Node node = nodes.get(number);
+    List<String> options = new ArrayList<>();
+    options.add("--wsrep-on=ON");
+    options.add("--wsrep-provider=" + library);
+    options.add("--wsrep-cluster-name=escrowmq-" + nodes.getFirst().groupPort);
+    options.add(
+        nodes.stream()
+            .map(other -> "127.0.0.1:" + other.groupPort)
+            .collect(joining(",", "--wsrep-cluster-address=gcomm://", "")));
+    options.add("--wsrep-node-name=node" + number);
+    options.add("--wsrep-node-address=127.0.0.1:" + node.groupPort);
+    options.add("--wsrep-sst-receive-address=127.0.0.1:" + node.copyPort);
+    options.add(
+        "--wsrep-provider-options=gmcast.listen_addr=tcp://127.0.0.1:%s;ist.recv_addr=127.0.0.1:%s;gcache.size=64M;%s"
+            .formatted(node.groupPort, node.catchUpPort, TIMES));
+    options.add("--binlog-format=ROW");
+    options.add("--innodb-log-file-size=32M");
+    options.addAll(List.of(more));
+    return options;
+  }
+}

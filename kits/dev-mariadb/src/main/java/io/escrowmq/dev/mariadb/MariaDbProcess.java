@@ -1,0 +1,232 @@
+package io.escrowmq.dev.mariadb;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@code mariadbd} on a free port of the loopback address, with data in a folder of its own.
+ * Not thread-safe, but for {@link #url(String)} and {@link #execute(String)}.
+ */
+final class MariaDbProcess {
+
+  private static final long START_DEADLINE_MS = 180_000;
+  private static final long STOP_DEADLINE_MS = 60_000;
+  private static final long POLL_MS = 50;
+
+  private final Binaries binaries = Binaries.find();
+  private final String user;
+  private final Path folder;
+  private final Path log;
+  private final int port = freePort();
+  private final Thread atExit = Thread.ofPlatform().unstarted(this::end);
+  private volatile @Nullable Process process;
+
+  /** Not started yet, and without data; it will run as this user of the machine. */
+  MariaDbProcess(String user) {
+    this.user = user;
+    try {
+      this.folder = Files.createTempDirectory("escrowmq-mariadb-");
+      UserPrincipal owner =
+          folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user);
+      Files.setOwner(Files.createDirectory(data()), owner);
+      Files.setOwner(folder, owner);
+    } catch (IOException e) {
+      throw new UncheckedIOException("no folder for a MariaDB", e);
+    }
+    this.log = folder.resolve("mariadbd.log");
+    Runtime.getRuntime().addShutdownHook(atExit);
+  }
+
+  int port() {
+    return port;
+  }
+
+  String url(String database) {
+    return "jdbc:mariadb://127.0.0.1:" + port + "/" + database + "?user=root";
+  }
+
+  /** Runs a statement as the administrator. */
+  void execute(String sql) {
+    try (Connection connection = DriverManager.getConnection(url(""));
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    } catch (SQLException e) {
+      throw new IllegalStateException("the MariaDB for tests refused " + sql, e);
+    }
+  }
+
+  /** Makes the tables of the system. */
+  void install() {
+    run(
+        List.of(
+            binaries.installer().toString(),
+            "--no-defaults",
+            "--datadir=" + data(),
+            "--auth-root-authentication-method=normal",
+            "--skip-test-db",
+            "--user=" + user));
+  }
+
+  /** Runs the server with options that let it end by itself; what it said. */
+  String runOnce(List<String> options) {
+    int before = said().length();
+    run(command(options));
+    return said().substring(before);
+  }
+
+  /** Starts the server, and waits until a query's first value is 1. */
+  void start(List<String> options, String ready) {
+    Process started = started(command(options));
+    process = started;
+    for (long waitedMs = 0; waitedMs < START_DEADLINE_MS; waitedMs += POLL_MS) {
+      if (isTrue(ready)) {
+        return;
+      }
+      if (await(started, POLL_MS) >= 0) {
+        break;
+      }
+    }
+    kill();
+    throw new IllegalStateException("the MariaDB for tests does not start:\n" + said());
+  }
+
+  /** SIGKILL, to the programs that it has started too; returns when it is gone. */
+  void kill() {
+    Process running = process;
+    if (running != null) {
+      List<ProcessHandle> children = running.descendants().toList();
+      awaitExit(running.destroyForcibly());
+      children.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  /** SIGTERM; returns when the process is gone. */
+  void stop() {
+    Process running = process;
+    if (running != null) {
+      running.destroy();
+      awaitExit(running);
+    }
+  }
+
+  /** Ends the server and deletes its data. */
+  void close() {
+    Runtime.getRuntime().removeShutdownHook(atExit);
+    end();
+  }
+
+  private void end() {
+    kill();
+    deleteFolder();
+  }
+
+  private List<String> command(List<String> options) {
+    List<String> command = new ArrayList<>();
+    command.add(binaries.server().toString());
+    command.add("--no-defaults");
+    command.add("--user=" + user);
+    command.add("--datadir=" + data());
+    command.add("--bind-address=127.0.0.1");
+    command.add("--port=" + port);
+    // Relative to the data, because the name of a socket is short.
+    command.add("--socket=socket");
+    command.add("--pid-file=pid");
+    command.add("--max-connections=200");
+    command.add("--max-allowed-packet=64M");
+    command.add("--innodb-flush-log-at-trx-commit=1");
+    command.addAll(options);
+    return command;
+  }
+
+  private void run(List<String> command) {
+    if (await(started(command), START_DEADLINE_MS) != 0) {
+      throw new IllegalStateException(command.getFirst() + " failed:\n" + said());
+    }
+  }
+
+  private Process started(List<String> command) {
+    try {
+      return new ProcessBuilder(command)
+          .directory(folder.toFile())
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+          .start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(command.getFirst() + " does not start", e);
+    }
+  }
+
+  private String said() {
+    try {
+      return Files.exists(log) ? Files.readString(log, StandardCharsets.ISO_8859_1) : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + log, e);
+    }
+  }
+
+  /** False as well while the server does not answer. */
+  boolean isTrue(String query) {
+    try (Connection connection = DriverManager.getConnection(url("") + "&connectTimeout=3000");
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query)) {
+      return row.next() && row.getBoolean(1);
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  private static void awaitExit(Process process) {
+    if (await(process, STOP_DEADLINE_MS) < 0) {
+      throw new IllegalStateException("mariadbd does not end");
+    }
+  }
+
+  /** The exit code, or -1 if it did not end in time. */
+  private static int await(Process process, long timeoutMs) {
+    try {
+      return process.waitFor(timeoutMs, TimeUnit.MILLISECONDS) ? process.exitValue() : -1;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return -1;
+    }
+  }
+
+  private Path data() {
+    return folder.resolve("data");
+  }
+
+  private void deleteFolder() {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot delete " + folder, e);
+    }
+  }
+
+  static int freePort() {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    } catch (IOException e) {
+      throw new UncheckedIOException("no free port", e);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.escrowmq.storage.jdbc.database;
+
+import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A distributed database rolls a transaction back whenever it cannot order it among others, at any
+ * statement and at the commit. That is no failure: the work is done again.
+ */
+public final class Conflicts {
+
+  /** With its pauses, more than a second of nothing but conflicts. */
+  private static final int MOST_ATTEMPTS = 50;
+
+  private Conflicts() {}
+
+  /** Work that leaves nothing behind when it fails. */
+  @FunctionalInterface
+  public interface Work<T> {
+    T run() throws SQLException;
+  }
+
+  /** Does the work, and again after each conflict. */
+  public static <T> T repeated(Work<T> work) throws SQLException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return work.run();
+      } catch (SQLException e) {
+        if (!again(e, attempt)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * True, after a pause that grows with the attempts, if a failure is worth another one.
+   *
+   * @param attempt the one that failed, from 1
+   */
+  public static boolean again(SQLException failure, int attempt) {
+    if (!SqlFailure.isConflict(failure) || attempt >= MOST_ATTEMPTS) {
+      return false;
+    }
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(attempt - 1L));
+    return true;
+  }
+}

@@ -1,0 +1,31 @@
+package io.escrowmq.storage.jdbc.database;
+
+import java.sql.Connection;
+import java.util.Locale;
+import java.util.Properties;
+
+/** H2, within this process. */
+record H2Driver() implements Driver {
+
+  @Override
+  public Properties properties(JdbcOptions options, String role) {
+    Properties properties = options.credentials();
+    if (properties.isEmpty() && !options.url().text().toLowerCase(Locale.ROOT).contains(";user=")) {
+      properties.setProperty("user", "sa");
+      properties.setProperty("password", "");
+    }
+    // The store closes its connections itself, in the right order.
+    properties.setProperty("DB_CLOSE_ON_EXIT", "FALSE");
+    return properties;
+  }
+
+  @Override
+  public boolean embedded() {
+    return true;
+  }
+
+  @Override
+  public Dialect dialect(Connection connection, JdbcOptions options) {
+    return new H2Dialect();
+  }
+}

@@ -1,0 +1,80 @@
+package io.escrowmq.storage.jdbc.database;
+
+import io.escrowmq.storage.jdbc.rows.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** MariaDB, alone or with Galera. What others call a schema is a database here. */
+record MariaDbDriver() implements Driver {
+
+  private static final String SQL_MODE =
+      "sql_mode='STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO'";
+
+  private static final String READ_ONLY =
+      "show global variables where variable_name in ('read_only', 'innodb_read_only')";
+
+  @Override
+  public Properties properties(JdbcOptions options, String role) {
+    Properties properties = options.credentials();
+    properties.setProperty("connectionAttributes", "program_name:escrowmq-" + role);
+    properties.setProperty("connectTimeout", "3000");
+    properties.setProperty("socketTimeout", "20000");
+    properties.setProperty("tcpKeepAlive", "true");
+    properties.setProperty("useServerPrepStmts", "true");
+    properties.setProperty("useBulkStmts", "true");
+    // Row counts are those of the rows that were found, as elsewhere, changed or not.
+    properties.setProperty("useAffectedRows", "false");
+    properties.setProperty("allowLocalInfile", "false");
+    // A server that cuts values short instead of refusing them would lose data.
+    properties.setProperty("sessionVariables", SQL_MODE);
+    return properties;
+  }
+
+  /**
+   * The driver takes any host that answers; of several, one may be a replica, which would be read
+   * and answer with what was true a while ago.
+   */
+  @Override
+  public List<String> hosts(JdbcUrl all) {
+    String url = all.text();
+    int begin = url.indexOf("//") + 2;
+    int slash = url.lastIndexOf('/');
+    int end = slash >= begin && slash > url.lastIndexOf(')') ? slash : url.length();
+    List<String> hosts =
+        Pattern.compile(",")
+            .splitAsStream(url.substring(begin, end))
+            .map(host -> "jdbc:mariadb://" + host + url.substring(end))
+            .toList();
+    return hosts.size() > 1 ? hosts : List.of(url);
+  }
+
+  @Override
+  public boolean takesWrites(Connection connection) throws SQLException {
+    return new Sql(connection)
+        .list(READ_ONLY, row -> row.getString(2)).stream().allMatch(List.of("OFF", "0")::contains);
+  }
+
+  @Override
+  public @Nullable String schema(Connection connection) throws SQLException {
+    return connection.getCatalog();
+  }
+
+  @Override
+  public void setSchema(Connection connection, String schema) throws SQLException {
+    connection.setCatalog(schema);
+  }
+
+  @Override
+  public String quoted(String schema) {
+    return SchemaNames.quoted(schema).replace('"', '`');
+  }
+
+  @Override
+  public Dialect dialect(Connection connection, JdbcOptions options) throws SQLException {
+    return new MariaDbDialect(Product.of(connection));
+  }
+}

@@ -1,0 +1,138 @@
+package io.escrowmq.storage.jdbc.database;
+
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.storage.jdbc.rows.ArrayRows;
+import io.escrowmq.storage.jdbc.rows.Bulk;
+import io.escrowmq.storage.jdbc.rows.Packets;
+import io.escrowmq.storage.jdbc.rows.Sql;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SQL that PostgreSQL shares with YugabyteDB and CockroachDB: no partitions, {@code copy},
+ * {@code ctid}, lateral joins, planner settings, locks of tables or sessions, and no events.
+ */
+record PlainDialect(Product.Kind product) implements Dialect {
+
+  static final String VENDOR = "postgresql-plain";
+
+  private static final PostgresDialect POSTGRES = new PostgresDialect();
+
+  /** CockroachDB takes requests of 16 MiB ({@code sql.conn.max_read_buffer_message_size}). */
+  private static final int PACKET_BYTES = 4 << 20;
+
+  private static final Map<Bulk, String> OWN_SQL =
+      Map.of(
+          Bulk.RELEASE,
+          Bulk.RELEASE.fromArrays().replace(Bulk.EACH_HOLD, "join mq_hold h on h.hold_id = a3"),
+          Bulk.RESCHEDULE,
+          "update mq_hold set kind = a0, wake_at_ms = a1, attributes = a2 from %s where hold_id = a3",
+          Bulk.DELETE_HOLD,
+          "delete from mq_hold where hold_id in (select a0 from %s)",
+          Bulk.DELETE_DECISION,
+          "delete from mq_decision where hold_id in (select a0 from %s)",
+          Bulk.DELETE_ROW,
+          "delete from mq_row where (table_name, row_key) in (select a0, a1 from %s)");
+
+  @Override
+  public String vendor() {
+    return VENDOR;
+  }
+
+  @Override
+  public Optional<String> narrow(Connection connection) throws SQLException {
+    return POSTGRES.narrow(connection);
+  }
+
+  @Override
+  public int execute(Connection connection, Bulk bulk, List<@Nullable Object[]> rows)
+      throws SQLException {
+    String sql = OWN_SQL.getOrDefault(bulk, bulk.fromArrays());
+    int changed = 0;
+    for (List<@Nullable Object[]> packet : Packets.of(rows, PACKET_BYTES)) {
+      changed += ArrayRows.execute(connection, sql, bulk.types(), packet);
+    }
+    return changed;
+  }
+
+  /** On YugabyteDB a serializable read locks what it has read, and would stop the writer. */
+  @Override
+  public int readerIsolation() {
+    return product == Product.Kind.YUGABYTEDB
+        ? Connection.TRANSACTION_READ_COMMITTED
+        : Connection.TRANSACTION_SERIALIZABLE;
+  }
+
+  /** Serializable, because nothing but the database's order keeps a former owner from writing. */
+  @Override
+  public void prepareWriter(Connection connection) throws SQLException {
+    connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+    Sql sql = new Sql(connection);
+    PostgresDialect.limitWaits(sql);
+    if (product == Product.Kind.POSTGRESQL) {
+      PostgresDialect.awaitTheDisk(sql);
+    }
+  }
+
+  @Override
+  public Optional<SessionLocks> locks() {
+    return Optional.empty();
+  }
+
+  /** After a time-out, a commit may still be on its way between the nodes. */
+  @Override
+  public boolean isUndone(SQLException failedCommit) {
+    return SqlFailure.isConflict(failedCommit);
+  }
+
+  @Override
+  public Optional<String> clockMs() {
+    return POSTGRES.clockMs();
+  }
+
+  /**
+   * An ordinary transaction that reads while others write can be told to begin again, and what a
+   * backup has written by then cannot be taken back. Each product has a kind that is never told so.
+   */
+  @Override
+  public void freeze(Connection connection) throws SQLException {
+    Sql sql = new Sql(connection);
+    String kind = "isolation level serializable, read only, deferrable";
+    if (product == Product.Kind.COCKROACHDB) {
+      // Reading the newest group moves the moment behind all that was acknowledged.
+      String now = "select cluster_logical_timestamp(), max(group_no) from mq_group";
+      BigDecimal moment =
+          Conflicts.repeated(() -> sql.first(now, row -> row.getBigDecimal(1))).orElseThrow();
+      kind = "as of system time " + moment.toPlainString();
+    }
+    connection.setAutoCommit(false);
+    sql.execute("set transaction " + kind);
+  }
+
+  /**
+   * CockroachDB syncs the logs of its replicas before it answers. YugabyteDB does so only with the
+   * flag {@code durable_wal_write}, and neither tells a session how many replicas there are.
+   */
+  @Override
+  public Set<Mishap> survives(Connection writer, boolean durable) throws SQLException {
+    if (product == Product.Kind.POSTGRESQL) {
+      return POSTGRES.survives(writer, true);
+    }
+    return product == Product.Kind.COCKROACHDB
+        ? Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT)
+        : Set.of(Mishap.SERVER_KILL);
+  }
+
+  @Override
+  public Optional<String> durabilityWarning(Connection connection) throws SQLException {
+    return product == Product.Kind.POSTGRESQL
+        ? POSTGRES.durabilityWarning(connection)
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,58 @@
+package io.escrowmq.storage.jdbc.database;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.jdbc.rows.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Properties;
+
+/** PostgreSQL, and the distributed databases that speak its protocol. */
+record PostgresDriver() implements Driver {
+
+  private static final String TABLES =
+      "select to_regclass('mq_group') is not null, to_regclass('mq_bucket') is not null";
+
+  private record Tables(boolean exist, boolean partitioned) {}
+
+  @Override
+  public Properties properties(JdbcOptions options, String role) {
+    Properties properties = options.credentials();
+    properties.setProperty("ApplicationName", "escrowmq-" + role);
+    properties.setProperty("connectTimeout", "3");
+    properties.setProperty("loginTimeout", "5");
+    properties.setProperty("socketTimeout", "20");
+    properties.setProperty("tcpKeepAlive", "true");
+    return properties;
+  }
+
+  /** A standby would be read, and answer with what was true a while ago. */
+  @Override
+  public Map<String, String> fixedProperties() {
+    return Map.of("targetServerType", "primary");
+  }
+
+  /**
+   * On PostgreSQL itself the tables decide, once they are there: the two dialects keep other
+   * servers away by different means, so all servers of a store must use the same.
+   */
+  @Override
+  public Dialect dialect(Connection connection, JdbcOptions options) throws SQLException {
+    Product.Kind kind = Product.of(connection).kind();
+    if (kind != Product.Kind.POSTGRESQL) {
+      return new PlainDialect(kind);
+    }
+    Tables tables =
+        new Sql(connection)
+            .first(TABLES, row -> new Tables(row.getBoolean(1), row.getBoolean(2)))
+            .orElseThrow();
+    if (tables.partitioned && options.plain()) {
+      throw StorageException.fatal(
+          "escrowmq.storage.jdbc.dialect is postgresql-plain, and the tables in this schema are"
+              + " those of the dialect postgresql",
+          "Leave the setting out, or move the store to an empty schema with ./mq storage copy.");
+    }
+    boolean plain = options.plain() || (tables.exist && !tables.partitioned);
+    return plain ? new PlainDialect(kind) : new PostgresDialect();
+  }
+}

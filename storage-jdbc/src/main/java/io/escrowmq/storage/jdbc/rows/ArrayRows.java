@@ -1,0 +1,59 @@
+package io.escrowmq.storage.jdbc.rows;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Rows that travel as arrays, one parameter for each column, in PostgreSQL's protocol. */
+public final class ArrayRows {
+
+  private ArrayRows() {}
+
+  /**
+   * Executes a statement; the number of rows that it changed.
+   *
+   * @param sql as {@link Bulk#fromArrays}
+   */
+  public static int execute(
+      Connection connection, String sql, List<ColumnType> types, List<@Nullable Object[]> rows)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(withTable(sql, types))) {
+      for (int column = 0; column < types.size(); column++) {
+        ColumnType type = types.get(column);
+        statement.setArray(
+            column + 1, connection.createArrayOf(type.postgres(), column(type, rows, column)));
+      }
+      return statement.executeUpdate();
+    }
+  }
+
+  private static String withTable(String sql, List<ColumnType> types) {
+    StringJoiner marks = new StringJoiner(", ", "unnest(", ")");
+    StringJoiner names = new StringJoiner(", ", " as v(", ")");
+    for (int i = 0; i < types.size(); i++) {
+      marks.add("?::" + types.get(i).postgres() + "[]");
+      names.add("a" + i);
+    }
+    return String.format(sql, marks.toString() + names);
+  }
+
+  private static @Nullable Object[] column(
+      ColumnType type, List<@Nullable Object[]> rows, int column) {
+    @Nullable Object[] values =
+        switch (type) {
+          case INT -> new Integer[rows.size()];
+          case LONG -> new Long[rows.size()];
+          case TEXT -> new String[rows.size()];
+          case BYTES -> new byte[rows.size()][];
+          case UUID -> new UUID[rows.size()];
+        };
+    for (int i = 0; i < values.length; i++) {
+      values[i] = rows.get(i)[column];
+    }
+    return values;
+  }
+}

@@ -1,0 +1,169 @@
+package io.escrowmq.crash;
+
+import io.escrowmq.dev.mariadb.DevGalera;
+import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+
+/**
+ * Two servers on different nodes of a Galera cluster: twice the node is killed by way of which a
+ * shard is written, then a server. A trigger notes who wrote each group of each shard, and where.
+ */
+final class GaleraFaults implements ClusterCampaign.Faults {
+
+  private static final List<String> USERS = List.of("one", "two");
+
+  private static final String WRITERS =
+      "create table cluster.writers (no bigint auto_increment primary key, shard int, group_no"
+          + " bigint, epoch bigint, who varchar(128), node varchar(16), key (shard, group_no))";
+
+  private static final String NOTE =
+      "create trigger cluster_%1$d.note after insert on cluster_%1$d.mq_group for each row insert"
+          + " into cluster.writers (shard, group_no, epoch, who, node) values (%1$d, new.group_no,"
+          + " new.epoch, substring_index(user(), '@', 1), @@wsrep_node_name)";
+
+  /** Groups that do not follow the one before, and epochs that go back or change their writer. */
+  private static final String TWO_WRITERS =
+      """
+      select concat_ws(' ', 'two writers: shard', shard, 'group', group_no, 'epoch', epoch, who,
+                       'after group', last_group, 'epoch', last_epoch, last_who)
+        from (select *, lag(group_no) over w as last_group, lag(epoch) over w as last_epoch,
+                     lag(who) over w as last_who
+                from cluster.writers window w as (partition by shard order by group_no)) g
+       where group_no <> last_group + 1
+          or (epoch <> 0 and epoch < last_epoch)
+          or (who <> last_who and epoch <= last_epoch)
+       limit 20
+      """;
+
+  private static final String CONTENTS =
+      "select concat_ws(' ', count(*), bit_xor(crc32(concat_ws(' ', queue_id, queue_offset,"
+          + " position, body_crc)))) from cluster_%d.mq_message";
+
+  private final DevGalera galera;
+  private int rounds;
+  private int nodeKills;
+  private int apart;
+
+  GaleraFaults(DevGalera galera) {
+    this.galera = galera;
+  }
+
+  @Override
+  public ServerProcess start(int server, Path directory) {
+    String user = USERS.get(server);
+    String url = galera.url(server, "cluster").replace("user=root", "user=" + user);
+    try {
+      // The rights that the manual names. Anonymous accounts would hide this one from 127.0.0.1.
+      query(0, "create user " + user + "@localhost");
+      String rights = "select, insert, update, delete, create, alter, index, drop, create view";
+      for (String databases : List.of("cluster", "`cluster\\_%`")) {
+        query(0, "grant %s, show view on %s.* to %s@localhost".formatted(rights, databases, user));
+      }
+    } catch (SQLException e) {
+      throw new IllegalStateException("no user for a server", e);
+    }
+    return ClusterServers.start(directory, url, ClusterCampaign.SHARDS);
+  }
+
+  @Override
+  public long sendPauseMs() {
+    return 20;
+  }
+
+  @Override
+  public void begin() throws SQLException {
+    query(0, WRITERS);
+    for (int shard = 0; shard < ClusterCampaign.SHARDS; shard++) {
+      query(0, NOTE.formatted(shard));
+    }
+  }
+
+  @Override
+  public String strike(Random random, List<ServerProcess> servers, Consumer<String> goesOn)
+      throws SQLException {
+    if (++rounds % 3 == 0) {
+      int which = random.nextInt(servers.size());
+      String what = "kill of server " + which;
+      servers.get(which).kill();
+      goesOn.accept(what);
+      servers.get(which).restart();
+      ClusterServers.awaitShared(servers.getFirst(), servers.getLast());
+      return what;
+    }
+    List<Integer> nodes = List.of(nodeOf(0), nodeOf(1));
+    int node = nodes.get(random.nextInt(nodes.size()));
+    nodeKills++;
+    apart += nodes.getFirst().equals(nodes.getLast()) ? 0 : 1;
+    String what = "kill of node " + node + " while shards are written at " + nodes;
+    galera.kill(node);
+    goesOn.accept(what);
+    galera.restart(node);
+    return what;
+  }
+
+  @Override
+  public List<String> violations() throws SQLException {
+    List<String> found = new ArrayList<>(query(0, TWO_WRITERS));
+    for (int shard = 0; shard < ClusterCampaign.SHARDS; shard++) {
+      Set<List<String>> contents = new HashSet<>();
+      for (int node = 0; node < DevGalera.NODES; node++) {
+        contents.add(query(node, CONTENTS.formatted(shard)));
+      }
+      if (contents.size() > 1) {
+        found.add("the nodes have different messages of shard " + shard + ": " + contents);
+      }
+    }
+    System.out.printf(
+        "galera: %d kills of a node that wrote, %d of them while another one did too; %d of"
+            + " servers; %s groups in %s epochs%n",
+        nodeKills,
+        apart,
+        rounds - nodeKills,
+        query(0, "select count(*) from cluster.writers"),
+        query(0, "select count(distinct shard, epoch) from cluster.writers"));
+    return found;
+  }
+
+  /** The node that took the newest group of a shard. */
+  private int nodeOf(int shard) {
+    String newest =
+        "select substr(node, 5) from cluster.writers where shard = %d order by group_no desc limit 1"
+            .formatted(shard);
+    return Integer.parseInt(
+        Awaitility.await()
+            .atMost(Duration.ofMinutes(1))
+            .pollDelay(Duration.ZERO)
+            .until(() -> query(0, newest), rows -> !rows.isEmpty())
+            .getFirst());
+  }
+
+  /** The first column of what a statement gives, as of now. */
+  private List<String> query(int node, String sql) throws SQLException {
+    List<String> rows = new ArrayList<>();
+    try (Connection connection = DriverManager.getConnection(galera.nodeUrl(node));
+        Statement statement = connection.createStatement()) {
+      statement.execute("set wsrep_sync_wait = 1");
+      if (statement.execute(sql)) {
+        try (ResultSet row = statement.getResultSet()) {
+          while (row.next()) {
+            rows.add(row.getString(1));
+          }
+        }
+      }
+    }
+    return rows;
+  }
+}

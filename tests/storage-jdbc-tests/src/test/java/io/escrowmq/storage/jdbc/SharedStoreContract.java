@@ -1,0 +1,218 @@
+package io.escrowmq.storage.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.spi.storage.ShardLeases.ShardLease;
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Several servers on one database: who may open what, and what becomes of who may not. */
+abstract class SharedStoreContract {
+
+  private static final QueueId QUEUE = new QueueId("orders", 0);
+  static final Duration LONG = Duration.ofMinutes(5);
+  static final Duration OVER = Duration.ofMillis(-1);
+
+  @TempDir Path directory;
+
+  private final AtomicInteger servers = new AtomicInteger();
+
+  /** The options of a server, numbered from 0; on a cluster each has another node. */
+  abstract Map<String, String> options(int server);
+
+  /** Makes the tables for two shards as an administrator does. */
+  abstract void runScript();
+
+  @Test
+  void aShardBelongsToOneServerAtATime() {
+    try (SharedStore one = share();
+        SharedStore two = share()) {
+      ShardLease lease = one.leases().acquire(0, "a", LONG).orElseThrow();
+
+      assertThat(two.leases().acquire(0, "b", LONG)).isEmpty();
+      assertThat(two.leases().acquire(1, "b", LONG)).isPresent();
+      assertThat(one.leases().renew(lease, "host:1", LONG)).isTrue();
+      assertThat(two.leases().shards())
+          .containsExactly(
+              new ShardState(0, "a", 1, "host:1", true), new ShardState(1, "b", 1, "", true));
+
+      one.leases().release(lease);
+      assertThat(two.leases().shards().getFirst()).isEqualTo(new ShardState(0, "", 1, "", false));
+      assertThat(two.leases().acquire(0, "b", LONG)).map(ShardLease::epoch).contains(2L);
+      assertThat(one.leases().renew(lease, "host:1", LONG)).isFalse();
+    }
+  }
+
+  @Test
+  void serversThatStartTogetherOnAnEmptyDatabaseAllStart() throws Exception {
+    awaitStarted(startFour());
+  }
+
+  final List<CompletableFuture<SharedStore>> startFour() {
+    return Stream.generate(() -> optionsOfTheNext(Map.of())).limit(4).toList().stream()
+        .map(options ->
+            CompletableFuture.supplyAsync(() -> connect(options), Thread::startVirtualThread))
+        .toList();
+  }
+
+  static void awaitStarted(List<CompletableFuture<SharedStore>> starting) throws Exception {
+    for (CompletableFuture<SharedStore> store : starting) {
+      try (SharedStore started = store.get(2, TimeUnit.MINUTES)) {
+        assertThat(started.leases().shards()).hasSize(2);
+      }
+    }
+  }
+
+  @Test
+  void whoeverTakesAShardOverFindsEverythingAndFencesTheEarlierOwner() {
+    try (SharedStore one = share();
+        SharedStore two = share()) {
+      ShardLease first = one.leases().acquire(0, "paused", LONG).orElseThrow();
+      try (Storage paused = one.open(first)) {
+        assertThat(append(paused, "m0").join().outcome(0).queueOffset()).isZero();
+        assertThat(one.leases().renew(first, "host:1", OVER)).isTrue();
+        ShardLease second = two.leases().acquire(0, "heir", LONG).orElseThrow();
+
+        try (Storage heir = two.open(second)) {
+          CompletableFuture<WriteReceipt> late = append(paused, "late");
+
+          assertThatThrownBy(late::join)
+              .isInstanceOf(CompletionException.class)
+              .hasCauseInstanceOf(StorageException.Overloaded.class);
+          assertThat(append(heir, "m1").join().outcome(0).queueOffset()).isEqualTo(1);
+          assertThat(texts(heir)).containsExactly("m0", "m1");
+          assertThat(paused.maintenance().health().writable()).isFalse();
+          assertThat(one.leases().renew(first, "host:1", LONG)).isFalse();
+        }
+      }
+    }
+  }
+
+  @Test
+  void aLeaseThatIsOverOpensNothing() {
+    try (SharedStore store = share()) {
+      ShardLease first = store.leases().acquire(0, "a", OVER).orElseThrow();
+      ShardLease second = store.leases().acquire(0, "b", LONG).orElseThrow();
+
+      assertThatThrownBy(() -> store.open(first)).isInstanceOf(StorageException.Unavailable.class);
+      store.open(second).close();
+    }
+  }
+
+  @Test
+  void theRowsOfAShardAreReadableByEveryServer() {
+    try (SharedStore one = share();
+        SharedStore two = share()) {
+      ShardLease lease = one.leases().acquire(1, "a", LONG).orElseThrow();
+      try (Storage storage = one.open(lease)) {
+        Mutation put = new Mutation.Put("topics", Bytes.utf8("orders"), Bytes.utf8("four queues"));
+        storage.write(WriteBatch.of(put)).toCompletableFuture().join();
+
+        assertThat(two.tables(1).get("topics", Bytes.utf8("orders")))
+            .hasValueSatisfying(row -> assertThat(row.value().asUtf8()).isEqualTo("four queues"));
+        assertThat(two.tables(1).scan("topics", Bytes.utf8(""), Optional.empty(), 10)).hasSize(1);
+      }
+    }
+  }
+
+  @Test
+  void serversAreKnownUntilTheyLeaveOrFallSilent() {
+    try (SharedStore store = share()) {
+      ServerState here = new ServerState("a", "host:9876", "host:8080", true);
+      store.register().announce(here, LONG);
+      store.register().announce(new ServerState("silent", "other:9876", "", false), OVER);
+      assertThat(store.register().servers()).containsExactly(here);
+
+      store.register().leave("a");
+      assertThat(store.register().servers()).isEmpty();
+    }
+  }
+
+  @Test
+  void anAdministratorsScriptIsAllThatServersNeed() {
+    assertThatThrownBy(() -> share(Map.of("schema", "validate")))
+        .isInstanceOfSatisfying(
+            StorageException.Unavailable.class,
+            e -> assertThat(e.remedy()).contains("./mq storage ddl"));
+
+    runScript();
+    try (SharedStore store = share(Map.of("schema", "validate"));
+        Storage storage = store.open(store.leases().acquire(1, "a", LONG).orElseThrow())) {
+      assertThat(append(storage, "m0").join().outcome(0).queueOffset()).isZero();
+    }
+  }
+
+  @Test
+  void aServerWithFewerShardsIsRefusedAndNamesTheOthers() {
+    try (SharedStore two = share()) {
+      two.register().announce(new ServerState("a.bank/1", "a.bank:9876", "", true), LONG);
+      assertThatThrownBy(() ->
+              new JdbcStorageProvider().share(settings(options(1)), StorageContext.system(), 1))
+          .isInstanceOf(StorageException.Unavailable.class)
+          .hasMessageContainingAll("is 1 on this server", "has 2", "a.bank/1");
+    }
+  }
+
+  final SharedStore share() {
+    return share(Map.of());
+  }
+
+  private SharedStore share(Map<String, String> more) {
+    return connect(optionsOfTheNext(more));
+  }
+
+  private Map<String, String> optionsOfTheNext(Map<String, String> more) {
+    Map<String, String> options = new HashMap<>(options(servers.getAndIncrement()));
+    options.putAll(more);
+    options.put("own-timeout-ms", "500");
+    return options;
+  }
+
+  private SharedStore connect(Map<String, String> options) {
+    return new JdbcStorageProvider()
+        .share(settings(options), StorageContext.system(), 2)
+        .orElseThrow();
+  }
+
+  final StorageSettings settings(Map<String, String> options) {
+    return StorageSettings.defaults(directory).withOptions(options);
+  }
+
+  static CompletableFuture<WriteReceipt> append(Storage storage, String text) {
+    return storage
+        .write(WriteBatch.of(new Mutation.Append(QUEUE, SampleMessages.message(QUEUE, text))))
+        .toCompletableFuture();
+  }
+
+  private static List<String> texts(Storage storage) {
+    try (var batch = storage.log().read(QUEUE, 0, new ReadLimits(100, 1 << 20))) {
+      return batch.messages().stream().map(SampleMessages::textOf).toList();
+    }
+  }
+}
