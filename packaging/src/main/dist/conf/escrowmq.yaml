@@ -26,7 +26,7 @@
 #escrowmq.cluster.broker-name: escrowmq
 # More names under which clients see this broker, separated by commas, for clients and tools that expect several brokers. Each name has its share of a topic's queues, and listens on remoting.port + 1, + 2 and so on, or on a free port if that is 0. Not possible with shards, which have their own names.
 #escrowmq.cluster.more-broker-names: ''
-# Number of parts of a store that several servers share (raft, or jdbc on PostgreSQL). Clients see each part as a broker. Set the same number on all servers; it can grow, but not shrink. 0: this server has a store of its own.
+# Number of parts of a store that several servers share (raft, or jdbc on a database server). Clients see each part as a broker. Set the same number on all servers; it can grow, but not shrink. 0: this server has a store of its own.
 #escrowmq.cluster.shards: 0
 # Name by which people recognize this server among those that share a store. Default: the advertised address.
 #escrowmq.cluster.server-name:
@@ -88,6 +88,8 @@
 #escrowmq.storage.jdbc.password-file:
 # migrate: the server creates and upgrades its tables. validate: an administrator runs the scripts of ./mq storage ddl, the server only checks.
 #escrowmq.storage.jdbc.schema: migrate
+# auto: by what the database says it is, and by the tables that are there. postgresql-plain: makes the tables of YugabyteDB and CockroachDB on any database with PostgreSQL's protocol, and uses no advisory locks.
+#escrowmq.storage.jdbc.dialect: auto
 # Most connections for reads; writes use one more.
 #escrowmq.storage.jdbc.reader-connections: 8
 # Most message bytes that share one commit.

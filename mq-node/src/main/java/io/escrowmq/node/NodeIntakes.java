@@ -54,9 +54,9 @@ final class NodeIntakes {
             .intake(scope)
             .orElseThrow(() ->
                 new IllegalArgumentException(
-                    "the store is no database that applications use ("
+                    "the store cannot take rows of applications in its own commits ("
                         + settings.storageType()
-                        + "): name theirs in escrowmq.intake."
+                        + "): name their database in escrowmq.intake."
                         + name
                         + ".url")),
         intake.topics());
