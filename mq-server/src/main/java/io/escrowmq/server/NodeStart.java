@@ -8,6 +8,7 @@ import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.settings.HostNames;
 import io.escrowmq.server.settings.NodeSettingsFactory;
 import io.escrowmq.server.settings.SettingsBinder;
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,8 +23,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Starts the node beside the framework, as soon as the settings are known: recovery of the log and
- * the framework's own start do not wait for each other. If the framework fails, the node is closed
- * again.
+ * the framework's own start do not wait for each other, but for a {@link HeadStart}. If the
+ * framework fails, the node is closed again.
  */
 final class NodeStart
     implements ApplicationContextInitializer<ConfigurableApplicationContext>,
@@ -49,6 +50,26 @@ final class NodeStart
     context.getBeanFactory().registerSingleton("nodeStart", this);
     begun = true;
     Thread.ofPlatform().daemon().name("node-start").start(() -> start(settings));
+    if (settings.cluster().shards() > 0) {
+      HeadStart.await(Runtime.getRuntime().availableProcessors(), this::isElected);
+    }
+  }
+
+  /** True as well if the node has failed, or has nobody to elect. */
+  private boolean isElected() {
+    return switch (node.state()) {
+      case RUNNING -> false;
+      case FAILED, CANCELLED -> true;
+      case SUCCESS ->
+          !(node.resultNow() instanceof EscrowCluster cluster)
+              || cluster.replicas().isEmpty()
+              || (!cluster.shards().isEmpty()
+                  && cluster.shards().stream().allMatch(NodeStart::isServed));
+    };
+  }
+
+  private static boolean isServed(ShardState shard) {
+    return shard.current() && !shard.address().isEmpty();
   }
 
   /** Waits for the node; throws what kept it from starting. */

@@ -32,7 +32,8 @@ final class BrokerGaps implements AutoCloseable {
     }
   }
 
-  private synchronized void served(int shard) {
+  /** The shard has a broker: a server says so, or a client was just answered by one. */
+  synchronized void served(int shard) {
     long now = System.nanoTime();
     longestNanos = Math.max(longestNanos, now - servedNanos[shard]);
     servedNanos[shard] = now;

@@ -89,7 +89,8 @@ final class MachineCampaign {
       Thread reader = Thread.ofPlatform().start(() -> verdict.readUntil(live, done));
       List<ShardPulse> pulses = new ArrayList<>();
       for (int shard = 0; shard < Machines.COUNT; shard++) {
-        pulses.add(new ShardPulse(nameServers, shard));
+        int number = shard;
+        pulses.add(new ShardPulse(nameServers, shard, () -> gaps.served(number)));
       }
       strikes(faults, pulses, gaps);
       done.countDown();

@@ -26,6 +26,7 @@ final class ShardPulse implements AutoCloseable {
 
   private final DefaultMQProducer producer;
   private final MessageQueue queue;
+  private final Runnable answered;
   private final CountDownLatch over = new CountDownLatch(1);
   private final List<Long> silencesMs = new ArrayList<>();
   private long acknowledgedNanos = System.nanoTime();
@@ -33,6 +34,12 @@ final class ShardPulse implements AutoCloseable {
   private long count;
 
   ShardPulse(String nameServers, int shard) throws MQClientException {
+    this(nameServers, shard, () -> {});
+  }
+
+  /** Tells somebody of each acknowledgement. */
+  ShardPulse(String nameServers, int shard, Runnable answered) throws MQClientException {
+    this.answered = answered;
     String broker = "escrowmq-" + shard;
     producer = new DefaultMQProducer("crash-pulse-" + shard);
     producer.setNamesrvAddr(nameServers);
@@ -50,6 +57,7 @@ final class ShardPulse implements AutoCloseable {
         try {
           var _ = producer.send(new Message(TOPIC, "pulse".getBytes(UTF_8)), queue, PATIENCE_MS);
           acknowledged();
+          answered.run();
         } catch (MQClientException | RemotingException | MQBrokerException e) {
           // That is the silence.
         }
