@@ -29,11 +29,6 @@ final class GaleraFaults implements ClusterCampaign.Faults {
       "create table cluster.writers (no bigint auto_increment primary key, shard int, group_no"
           + " bigint, epoch bigint, who varchar(128), node varchar(16), key (shard, group_no))";
 
-  private static final String NOTE =
-      "create trigger cluster_%1$d.note after insert on cluster_%1$d.mq_group for each row insert"
-          + " into cluster.writers (shard, group_no, epoch, who, node) values (%1$d, new.group_no,"
-          + " new.epoch, substring_index(user(), '@', 1), @@wsrep_node_name)";
-
   /** Groups that do not follow the one before, and epochs that go back or change their writer. */
   private static final String TWO_WRITERS =
       """
@@ -47,10 +42,6 @@ final class GaleraFaults implements ClusterCampaign.Faults {
           or (who <> last_who and epoch <= last_epoch)
        limit 20
       """;
-
-  private static final String CONTENTS =
-      "select concat_ws(' ', count(*), bit_xor(crc32(concat_ws(' ', queue_id, queue_offset,"
-          + " position, body_crc)))) from cluster_%d.mq_message";
 
   private final DevGalera galera;
   private int rounds;
@@ -87,7 +78,12 @@ final class GaleraFaults implements ClusterCampaign.Faults {
   public void begin() throws SQLException {
     query(0, WRITERS);
     for (int shard = 0; shard < ClusterCampaign.SHARDS; shard++) {
-      query(0, NOTE.formatted(shard));
+      query(
+          0,
+          ("create trigger cluster_%1$d.note after insert on cluster_%1$d.mq_group for each row insert"
+                  + " into cluster.writers (shard, group_no, epoch, who, node) values (%1$d, new.group_no,"
+                  + " new.epoch, substring_index(user(), '@', 1), @@wsrep_node_name)")
+              .formatted(shard));
     }
   }
 
@@ -120,7 +116,13 @@ final class GaleraFaults implements ClusterCampaign.Faults {
     for (int shard = 0; shard < ClusterCampaign.SHARDS; shard++) {
       Set<List<String>> contents = new HashSet<>();
       for (int node = 0; node < DevGalera.NODES; node++) {
-        contents.add(query(node, CONTENTS.formatted(shard)));
+        contents.add(
+            query(
+                node,
+                "select concat_ws(' ', count(*), bit_xor(crc32(concat_ws(' ', queue_id, queue_offset,"
+                    + " position, body_crc)))) from cluster_"
+                    + shard
+                    + ".mq_message"));
       }
       if (contents.size() > 1) {
         found.add("the nodes have different messages of shard " + shard + ": " + contents);

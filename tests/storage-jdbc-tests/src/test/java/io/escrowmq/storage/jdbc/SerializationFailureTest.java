@@ -40,7 +40,7 @@ class SerializationFailureTest extends EngineSuites {
       create sequence changes; create sequence failed_changes;
       create sequence commits; create sequence failed_commits;
       create function perhaps(kind text) returns boolean language plpgsql as $$ begin
-        if hashint8extended(nextval('conflicts.' || kind), %d) %% 10 = 0 then
+        if hashint8extended(nextval('conflicts.' || kind), ${seed}) % 10 = 0 then
           perform nextval('conflicts.failed_' || kind);
           raise serialization_failure;
         end if;
@@ -76,7 +76,8 @@ class SerializationFailureTest extends EngineSuites {
   @BeforeAll
   static void makeConflicts() {
     long seed = Seeds.seed("serialization failures");
-    PostgresServer.execute(PostgresServer.plainUrlFor(home), CONFLICTS.formatted(seed));
+    PostgresServer.execute(
+        PostgresServer.plainUrlFor(home), CONFLICTS.replace("${seed}", Long.toString(seed)));
   }
 
   @AfterAll
