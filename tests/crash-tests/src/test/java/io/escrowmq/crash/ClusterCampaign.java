@@ -65,10 +65,10 @@ final class ClusterCampaign {
      * @param goesOn waits until consumers go on after the fault of that name
      */
     String strike(Random random, List<ServerProcess> servers, Consumer<String> goesOn)
-        throws InterruptedException, SQLException;
+        throws InterruptedException;
 
     /** What the database itself shows to have gone wrong, once nothing is sent any more. */
-    default List<String> violations() throws SQLException {
+    default List<String> violations() {
       return List.of();
     }
   }
@@ -119,7 +119,7 @@ final class ClusterCampaign {
       Faults faults,
       List<ServerProcess> servers,
       ContinuingConsumer consumer)
-      throws InterruptedException, SQLException {
+      throws InterruptedException {
     // The random time before a fault is the experiment itself, not a wait for something.
     never.await(200 + random.nextInt(1500), TimeUnit.MILLISECONDS);
     String of = "round " + round + ", ";

@@ -1,5 +1,6 @@
 package io.escrowmq.crash;
 
+import org.awaitility.core.ConditionFactory;
 import io.escrowmq.dev.mariadb.DevGalera;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ final class GaleraFaults implements ClusterCampaign.Faults {
 
   @Override
   public long sendPauseMs() {
-    return 20;
+    return 40;
   }
 
   @Override
@@ -88,8 +89,7 @@ final class GaleraFaults implements ClusterCampaign.Faults {
   }
 
   @Override
-  public String strike(Random random, List<ServerProcess> servers, Consumer<String> goesOn)
-      throws SQLException {
+  public String strike(Random random, List<ServerProcess> servers, Consumer<String> goesOn) {
     if (++rounds % 3 == 0) {
       int which = random.nextInt(servers.size());
       String what = "kill of server " + which;
@@ -106,18 +106,19 @@ final class GaleraFaults implements ClusterCampaign.Faults {
     String what = "kill of node " + node + " while shards are written at " + nodes;
     galera.kill(node);
     goesOn.accept(what);
-    galera.restart(node);
+    // A node gives up if it finds no cluster in time; a service manager starts it again.
+    patiently().ignoreException(IllegalStateException.class).untilAsserted(() -> galera.restart(node));
     return what;
   }
 
   @Override
-  public List<String> violations() throws SQLException {
-    List<String> found = new ArrayList<>(query(0, TWO_WRITERS));
+  public List<String> violations() {
+    List<String> found = new ArrayList<>(read(0, TWO_WRITERS));
     for (int shard = 0; shard < ClusterCampaign.SHARDS; shard++) {
       Set<List<String>> contents = new HashSet<>();
       for (int node = 0; node < DevGalera.NODES; node++) {
         contents.add(
-            query(
+            read(
                 node,
                 "select concat_ws(' ', count(*), bit_xor(crc32(concat_ws(' ', queue_id, queue_offset,"
                     + " position, body_crc)))) from cluster_"
@@ -134,8 +135,8 @@ final class GaleraFaults implements ClusterCampaign.Faults {
         nodeKills,
         apart,
         rounds - nodeKills,
-        query(0, "select count(*) from cluster.writers"),
-        query(0, "select count(distinct shard, epoch) from cluster.writers"));
+        read(0, "select count(*) from cluster.writers"),
+        read(0, "select count(distinct shard, epoch) from cluster.writers"));
     return found;
   }
 
@@ -144,12 +145,16 @@ final class GaleraFaults implements ClusterCampaign.Faults {
     String newest =
         "select substr(node, 5) from cluster.writers where shard = %d order by group_no desc limit 1"
             .formatted(shard);
-    return Integer.parseInt(
-        Awaitility.await()
-            .atMost(Duration.ofMinutes(1))
-            .pollDelay(Duration.ZERO)
-            .until(() -> query(0, newest), rows -> !rows.isEmpty())
-            .getFirst());
+    return Integer.parseInt(read(0, newest).getFirst());
+  }
+
+  /** A query, which a node refuses while the cluster agrees on its members. */
+  private List<String> read(int node, String sql) {
+    return patiently().ignoreExceptionsInstanceOf(SQLException.class).until(() -> query(node, sql), _ -> true);
+  }
+
+  private static ConditionFactory patiently() {
+    return Awaitility.await().atMost(Duration.ofMinutes(10)).pollDelay(Duration.ZERO).pollInSameThread();
   }
 
   /** The first column of what a statement gives, as of now. */
