@@ -17,6 +17,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
+import java.io.DataInputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,9 +66,15 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     }
   }
 
-  /** Arguments: provider, directory, durability, weakest, seed, round, ids, options. */
+  /**
+   * Arguments: provider, directory, durability, weakest, seed, round, ids. Standard input: system
+   * properties, then the engine's options.
+   */
   public static void main(String[] arguments) throws IOException {
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);
+    DataInputStream pipe = new DataInputStream(System.in);
+    hear(pipe).forEach(System::setProperty);
+    Map<String, String> options = hear(pipe);
     endWithParent();
     Path directory = Path.of(arguments[1]);
     Durability durability = Durability.valueOf(arguments[2]);
@@ -77,11 +83,6 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     int round = Integer.parseInt(arguments[5]);
     List<HoldId> inherited =
         Files.readAllLines(Path.of(arguments[6])).stream().map(HoldId::parse).toList();
-    Map<String, String> options = new HashMap<>();
-    for (String option : Arrays.asList(arguments).subList(7, arguments.length)) {
-      int equals = option.indexOf('=');
-      options.put(option.substring(0, equals), option.substring(equals + 1));
-    }
     out.println(CrashReport.OPENING);
     Optional<Path> pause = Optional.ofNullable(System.getenv(PAUSE)).map(Path::of);
     CrashChild child =
@@ -95,6 +96,14 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     }
     start("reader", () -> child.read(new Random(seed + round)));
     start("maintainer", () -> child.maintain(new Random(seed - round)));
+  }
+
+  private static Map<String, String> hear(DataInputStream pipe) throws IOException {
+    Map<String, String> values = new HashMap<>();
+    for (int left = pipe.readInt(); left > 0; left--) {
+      values.put(pipe.readUTF(), pipe.readUTF());
+    }
+    return values;
   }
 
   /** The ids of earlier rounds that belong to one thread. */
@@ -241,7 +250,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
         .start(() -> {
           try {
             while (System.in.read() >= 0) {
-              // The parent writes nothing; its end closes the pipe.
+              // The parent writes nothing more; its end closes the pipe.
             }
           } catch (IOException e) {
             System.err.println("the pipe from the parent broke: " + e);

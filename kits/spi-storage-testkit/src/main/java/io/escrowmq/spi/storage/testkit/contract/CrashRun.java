@@ -3,6 +3,7 @@ package io.escrowmq.spi.storage.testkit.contract;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.testkit.EngineUnderTest;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /**
@@ -68,13 +70,35 @@ record CrashRun(Process process, Path output, Path errors) {
     command.add(Long.toString(task.seed()));
     command.add(Integer.toString(task.round()));
     command.add(ids.toString());
-    task.engine().options(task.directory()).forEach((key, value) -> command.add(key + "=" + value));
+    Map<String, String> options = task.engine().options(task.directory());
     Path output = task.scratch().resolve("child-" + task.round() + ".txt");
     Path errors = task.scratch().resolve("child-" + task.round() + "-errors.txt");
     ProcessBuilder child =
         new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(errors.toFile());
     child.environment().putAll(task.environment());
-    return new CrashRun(child.start(), output, errors);
+    Process process = child.start();
+    // Both may have passwords, and every account of the machine can see a command line. The pipe
+    // stays open: by its end the child knows that this JVM is gone.
+    DataOutputStream pipe = new DataOutputStream(process.getOutputStream());
+    tell(pipe, securityOfThisJvm());
+    tell(pipe, options);
+    pipe.flush();
+    return new CrashRun(process, output, errors);
+  }
+
+  private static void tell(DataOutputStream pipe, Map<String, String> values) throws IOException {
+    pipe.writeInt(values.size());
+    for (Map.Entry<String, String> value : values.entrySet()) {
+      pipe.writeUTF(value.getKey());
+      pipe.writeUTF(value.getValue());
+    }
+  }
+
+  /** System properties by which an engine reaches a database with TLS or Kerberos. */
+  private static Map<String, String> securityOfThisJvm() {
+    return System.getProperties().stringPropertyNames().stream()
+        .filter(name -> name.matches("(javax\\.net\\.ssl|(java|javax|sun)\\.security)\\..*"))
+        .collect(Collectors.toMap(name -> name, System::getProperty));
   }
 
   /** Kills the child this long after it began to open its store, ready or not. */
