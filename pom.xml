@@ -63,6 +63,7 @@
     <module>tests/client-tests/starter</module>
     <module>tests/client-tests/spring-boot-3</module>
     <module>migration</module>
+    <module>storage-check</module>
     <module>packaging</module>
     <module>openmessaging/core</module>
     <module>openmessaging/standard</module>

@@ -48,7 +48,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Only for the build order: the packages are made from what these two leave in their target folders. -->
+    <!-- Only for the build order: the packages are made from what these three leave in their target folders. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>mq-server</artifactId>
@@ -65,6 +65,19 @@
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>migration</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>storage-check</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <exclusions>

@@ -1,5 +1,6 @@
 # Runs EscrowMQ's programs. Read by the installed command (bin/mq) and by that of a source tree, which set before:
-#   SERVER_JAR, MIGRATE_JAR  the programs, each with its libraries in the folder lib beside it
+#   SERVER_JAR, MIGRATE_JAR, CHECK_JAR
+#                            the programs, each with its libraries in the folder lib beside it
 #   START_CACHE              file that lets the server start fast, if it exists; may be empty
 #   CONFIG                   file with the server's settings; may be empty
 #   prepare_server           a function that is called before the server starts
@@ -136,6 +137,8 @@ client() {
   [ -z "$CONFIG" ] || export MQ_CONFIG="$CONFIG"
   # Moving a store is work for a server's heap and compiler.
   case "${1:-} ${2:-}" in 'storage copy'|restore\ *) java_exec "${MQ_HEAP:-1g}" -jar "$SERVER_JAR" cli "$@" ;; esac
+  # A program of its own: it has JUnit, which no server should.
+  if [ "${1:-} ${2:-}" = 'storage check' ]; then shift 2; java_exec "${MQ_HEAP:-1g}" -jar "$CHECK_JAR" "$@"; fi
   java_exec 128m -XX:TieredStopAtLevel=1 -jar "$SERVER_JAR" cli "$@"
 }
 

@@ -1,16 +1,19 @@
 package io.escrowmq.commandline;
 
 import io.escrowmq.storage.jdbc.database.Schema;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
 
 /** {@code mq storage}: what concerns a store without a running server. */
 @Command(
     name = "storage",
-    description = "Prepares storage engines, and moves data between them.",
-    subcommands = {StorageCommand.Ddl.class, StorageCopyCommand.class})
+    description = "Prepares and checks storage engines, and moves data between them.",
+    subcommands = {StorageCommand.Ddl.class, StorageCopyCommand.class, StorageCommand.Check.class})
 final class StorageCommand extends Noun {
 
   @Command(
@@ -51,6 +54,32 @@ final class StorageCommand extends Noun {
         }
         return shards > 0 ? Schema.sharedScript(schema, shards) : Schema.script(vendor);
       });
+    }
+  }
+
+  /**
+   * Only the name of a program of its own, which the script starts in place of this one. So this
+   * runs only where there is no script, as in the container image.
+   */
+  @Command(
+      name = "check",
+      description =
+          "Runs the contract tests of the jdbc engine in an empty schema of your database, and"
+              + " measures it.")
+  static final class Check implements Callable<Integer> {
+
+    @Unmatched
+    @SuppressWarnings("UnusedVariable") // Taken so that none is repeated: one may be a password.
+    private List<String> options = List.of();
+
+    @Override
+    public Integer call() {
+      Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+      Path jar = Path.of(System.getProperty("java.class.path")).resolveSibling("storage-check.jar");
+      throw new CliException(
+          ExitCode.USAGE,
+          "the storage check is a program of its own",
+          "Give the same options to: " + java + " -jar " + jar);
     }
   }
 }

@@ -27,7 +27,7 @@ import org.apache.commons.io.FileUtils;
 record Installation(Path folder, SourceTree tree) {
 
   /** Programs, named like their modules; each has its libraries in the folder {@code lib/lib}. */
-  private static final List<String> PROGRAMS = List.of("mq-server", "migration");
+  private static final List<String> PROGRAMS = List.of("mq-server", "migration", "storage-check");
 
   private static final List<String> PAGES = List.of("README.md", "CHANGELOG.md", "LICENSE");
 

@@ -29,7 +29,7 @@ final class InstallationTest {
   static void lay() throws IOException {
     SourceTree tree = SourceTree.at(Commands.tree());
     boolean listed =
-        Stream.of("mq-server", "migration")
+        Stream.of("mq-server", "migration", "storage-check")
             .allMatch(program -> Files.exists(tree.target(program).resolve("bom.json")));
     if (!listed) {
       System.out.println("left out: InstallationTest needs a build without Maven's offline mode");
@@ -60,6 +60,20 @@ final class InstallationTest {
       assertThat(jar.stream().map(JarEntry::getName))
           .contains("io/escrowmq/server/EscrowServer.class")
           .doesNotContain("io/escrowmq/server/testing/TestServers.class");
+    }
+  }
+
+  @Test
+  void theStorageCheckIsInstalledAndItsLibrariesAreNotTheServers() throws Exception {
+    Path mq = installation.folder().resolve("bin/mq");
+    Commands.Run help = Commands.run(Commands.java(), mq.toString(), "storage", "check", "--help");
+    assertThat(help.code()).isZero();
+    // It has the names of the suites from the kit.
+    assertThat(help.printed()).contains("--url", "Atomicity");
+    try (JarFile server = new JarFile(installation.folder().resolve("lib/mq-server.jar").toFile())) {
+      assertThat(server.getManifest().getMainAttributes().getValue("Class-Path"))
+          .contains("storage-jdbc")
+          .doesNotContain("junit", "assertj", "testkit", "storage-check");
     }
   }
 

@@ -63,6 +63,8 @@ final class Modules {
           // The node without a protocol.
           Map.entry(
               "migration", Set.of("commandline", "node", "broker", "spi.protocol", "spi.storage")),
+          // Of tx only the name of the table by which a server's store is known.
+          Map.entry("storage.check", Set.of("commandline", "server.files", "node", "tx", "spi.storage", "spi.storage.testkit", "storage.jdbc")),
           Map.entry(
               "server",
               Set.of(
@@ -87,7 +89,7 @@ final class Modules {
           // The messages of gRPC, and of the library that replicates.
           Map.entry("com.google", Set.of("protocol.grpc", "storage.raft")),
           Map.entry("com.alipay", Set.of("storage.raft")),
-          Map.entry("java.sql", Set.of("storage.jdbc", "inbox", "journal")),
+          Map.entry("java.sql", Set.of("storage.jdbc", "storage.check", "inbox", "journal")),
           Map.entry("javax.sql", Set.of("storage.jdbc", "inbox", "journal")),
           Map.entry(
               "org.rocksdb",
@@ -105,6 +107,7 @@ final class Modules {
               "tools.jackson",
               Set.of(
                   "protocol.remoting", "protocol.http", "server", "server.checks", "commandline")),
+          Map.entry("org.junit", Set.of("spi.storage.testkit", "spi.protocol.testkit", "storage.check")),
           Map.entry("org.apache.rocketmq", Set.of("migration")),
           Map.entry(
               "org.springframework",

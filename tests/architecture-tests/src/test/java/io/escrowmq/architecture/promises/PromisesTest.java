@@ -2,6 +2,7 @@ package io.escrowmq.architecture.promises;
 
 import io.escrowmq.commandline.Cli;
 import io.escrowmq.server.settings.SettingsCatalog;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -49,6 +50,7 @@ final class PromisesTest {
     Collection<String> found = new TreeSet<>();
     add(found, "mq", new CommandLine(Cli.class));
     add(found, "mq migrate", new CommandLine(migrate()));
+    add(found, "mq storage check", new CommandLine(storageCheck()));
     found.addAll(script());
     Baseline.check("commands", found, "Let the old word do the same as the new one.");
   }
@@ -59,6 +61,13 @@ final class PromisesTest {
         Class.forName("io.escrowmq.migration.MigrateCommand").getDeclaredConstructor(Map.class);
     constructor.setAccessible(true);
     return constructor.newInstance(Map.of());
+  }
+
+  private static Object storageCheck() throws ReflectiveOperationException {
+    Constructor<?> constructor =
+        Class.forName("io.escrowmq.storage.check.CheckCommand").getDeclaredConstructor(TimeSource.class);
+    constructor.setAccessible(true);
+    return constructor.newInstance(TimeSource.system());
   }
 
   private static void add(Collection<String> found, String path, CommandLine command) {

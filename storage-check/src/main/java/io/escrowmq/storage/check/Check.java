@@ -1,0 +1,339 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.sql.DatabaseMetaData;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * One check, from the empty schema to the empty schema. Tests run on a thread of their own; the
+ * caller's thread watches the time and the end of the JVM, and cleans up whatever became of them.
+ */
+final class Check {
+
+  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration PROGRESS = Duration.ofSeconds(30);
+
+  /** For a test to end by itself after it was interrupted. */
+  private static final Duration GRACE = Duration.ofSeconds(20);
+
+  /** How long the end of the JVM waits until the schema is empty. */
+  private static final Duration LONGEST_CLEANING = Duration.ofMinutes(10);
+
+  private static final int ROUND_TRIPS = 21;
+
+  private final CheckedSchema schema;
+  private final Plan plan;
+  private final Report report;
+  private final TimeSource time;
+  private final List<String> problems = new CopyOnWriteArrayList<>();
+  private volatile boolean signalled;
+  private volatile String doing = "making the tables";
+
+  /**
+   * What to run.
+   *
+   * @param limit after which no test goes on
+   * @param measure how long each rate is measured
+   */
+  record Plan(List<String> suites, Duration limit, Duration measure) {}
+
+  Check(CheckedSchema schema, Plan plan, Report report) {
+    this.schema = schema;
+    this.plan = plan;
+    this.report = report;
+    this.time = schema.database().time();
+  }
+
+  /**
+   * Removes what a killed check left, and says what is there now.
+   *
+   * @throws CheckFailure if no check has left anything, or it lives
+   */
+  static String clean(CheckedSchema schema, PrintWriter progress) {
+    SortedSet<String> found = schema.everything();
+    if (!found.contains(Claim.TABLE) || !Claim.isClaim(schema)) {
+      Claim.requireEmpty(schema, found);
+      return state(schema);
+    }
+    progress.println("making sure that no check is running in " + schema);
+    try (Claim claim = Claim.inherit(schema)) {
+      remove(schema, claim, new StoreTables(schema, claim));
+    }
+    return state(schema);
+  }
+
+  /**
+   * Runs the check and reports it; true if it passed.
+   *
+   * @throws CheckFailure if it cannot begin
+   */
+  boolean run() {
+    requireTemporaryFolder();
+    CountDownLatch ended = new CountDownLatch(1);
+    Thread hook = Thread.ofPlatform().name("check-signal").unstarted(() -> onSignal(ended));
+    Runtime.getRuntime().addShutdownHook(hook);
+    try (Claim claim = Claim.take(schema);
+        Notes notes = Notes.begin()) {
+      return run(claim, notes);
+    } finally {
+      // The hook stays: it cannot be removed once the JVM ends, and now it waits for nothing.
+      ended.countDown();
+    }
+  }
+
+  private boolean run(Claim claim, Notes notes) {
+    StoreTables tables;
+    Kit kit;
+    List<Kit.Case> cases;
+    try {
+      report.begin(Instant.ofEpochMilli(time.nowMs()));
+      describe();
+      tables = new StoreTables(schema, claim);
+      kit = new Kit();
+      cases = kit.cases(plan.suites());
+    } catch (RuntimeException e) {
+      claim.release();
+      throw e;
+    }
+    CheckedStores stores = new CheckedStores(tables, schema.database().target());
+    Thread tests =
+        Thread.ofPlatform()
+            .daemon()
+            .name("check-tests")
+            .uncaughtExceptionHandler((_, failure) -> broke(failure, stores))
+            .start(() -> {
+              try (kit) {
+                work(kit, cases, tables, stores, notes);
+              }
+            });
+    watch(tests, stores);
+    String state = cleanUp(claim, tables, stores);
+    int planned = cases.size() + (plan.suites().contains(Suites.RATES) ? 1 : 0);
+    return report.end(plan, planned, problems, state);
+  }
+
+  private static void requireTemporaryFolder() {
+    try {
+      Files.delete(Files.createTempDirectory("storage-check"));
+    } catch (IOException e) {
+      throw new CheckFailure(
+          ExitCode.FAILED,
+          "the tests need a temporary folder: " + e,
+          "Name one that this account may write: MQ_JAVA_OPTS=-Djava.io.tmpdir=DIR.",
+          e);
+    }
+  }
+
+  private void describe() {
+    Database database = schema.database();
+    Target target = database.target();
+    report.fact(
+        "database",
+        database.run(
+            "say what it is", sql -> sql.connection().getMetaData().getDatabaseProductVersion()));
+    report.fact("dialect", database.dialect());
+    report.fact("URL", target.toString());
+    if (!target.shownSettings().isEmpty()) {
+      report.fact("settings", target.shownSettings());
+    }
+    String driver =
+        database.run(
+            "name its driver",
+            sql -> {
+              DatabaseMetaData about = sql.connection().getMetaData();
+              return about.getDriverName() + " " + about.getDriverVersion();
+            });
+    report.fact(
+        "client",
+        "%s, Java %s, %s processors"
+            .formatted(driver, Runtime.version(), Runtime.getRuntime().availableProcessors()));
+    long[] trips = new long[ROUND_TRIPS];
+    for (int i = 0; i < trips.length; i++) {
+      long began = time.nanos();
+      database.execute("select 1");
+      trips[i] = time.nanos() - began;
+    }
+    Arrays.sort(trips);
+    report.fact("round trip", String.format(Locale.ROOT, "%.2f ms", trips[ROUND_TRIPS / 2] / 1e6));
+  }
+
+  private void work(
+      Kit kit, List<Kit.Case> cases, StoreTables tables, CheckedStores stores, Notes notes) {
+    report.fact("survives", survives(tables.make()));
+    for (String suite : plan.suites()) {
+      if (suite.equals(Suites.RATES)) {
+        measure(tables, stores, notes, !cases.isEmpty());
+        continue;
+      }
+      List<Kit.Case> own = cases.stream().filter(test -> test.suite().equals(suite)).toList();
+      for (Kit.Case test : own) {
+        doing = "test %s of %s, %s".formatted(cases.indexOf(test) + 1, cases.size(), test.title());
+        long began = time.nanos();
+        Result result = kit.run(test, tables, stores);
+        // What was stopped has neither passed nor failed.
+        stores.requireRunning();
+        report.add(suite, test.title(), result.withNotes(notes.take()), time.nanos() - began);
+      }
+      report.suite(suite, own.size());
+    }
+  }
+
+  private void measure(StoreTables tables, CheckedStores stores, Notes notes, boolean used) {
+    doing = "measuring rates";
+    long began = time.nanos();
+    if (used) {
+      // Deleted rows of the tests would slow the engine down.
+      stores.closeAll();
+      Set<Mishap> _ = tables.make();
+    }
+    tables.empty();
+    List<Rates.Rate> rates = List.of();
+    Result result = Result.PASSED;
+    try {
+      rates = new Rates(schema.database(), stores, plan.measure()).measure();
+    } catch (CheckFailure | StorageException | CompletionException | IllegalStateException e) {
+      result = Result.failed(e);
+    }
+    stores.requireRunning();
+    String title = Suites.RATES + ": what is acknowledged under load is stored";
+    report.add(Suites.RATES, title, result.withNotes(notes.take()), time.nanos() - began);
+    report.suite(Suites.RATES, 1);
+    if (!rates.isEmpty()) {
+      report.rates(rates);
+    }
+  }
+
+  private static String survives(Set<Mishap> mishaps) {
+    return mishaps.stream()
+        .sorted()
+        .map(mishap ->
+            switch (mishap) {
+              case SERVER_KILL -> "a kill of the server";
+              case POWER_CUT -> "a power cut";
+              case NODE_LOSS -> "the loss of a machine";
+            })
+        .collect(Collectors.joining(", ", "", " (by the database's settings)"));
+  }
+
+  private void broke(Throwable failure, CheckedStores stores) {
+    if (!stores.isStopped()) {
+      problems.add(
+          "Stopped at "
+              + doing
+              + ": "
+              + (failure instanceof CheckFailure known
+                  ? explained(known)
+                  : Result.failed(failure).details()));
+    }
+  }
+
+  private static String explained(CheckFailure failure) {
+    return OwnCommand.in(failure.getMessage() + "\n    " + failure.remedy());
+  }
+
+  /** Returns when the tests have ended, or were given up. */
+  private void watch(Thread tests, CheckedStores stores) {
+    long began = time.nanos();
+    Duration next = PROGRESS;
+    while (!hasEnded(tests, LOOK)) {
+      Duration passed = Duration.ofNanos(time.nanos() - began);
+      if (signalled || passed.compareTo(plan.limit()) > 0) {
+        stores.stop();
+        problems.add(
+            signalled
+                ? "Interrupted at " + doing + "."
+                : "The time was up at "
+                    + doing
+                    + ".\n    Give more with --time-limit, or run fewer suites with --only.");
+        report.progress("stopping, and removing the tables of the check");
+        tests.interrupt();
+        if (!hasEnded(tests, GRACE)) {
+          report.progress("the test does not end; removing its tables all the same");
+        }
+        return;
+      }
+      if (passed.compareTo(next) > 0) {
+        next = next.plus(PROGRESS);
+        report.progress(
+            String.format(
+                Locale.ROOT,
+                "  ... %d:%02d, %s",
+                passed.toMinutes(),
+                passed.toSecondsPart(),
+                doing));
+      }
+    }
+  }
+
+  private boolean hasEnded(Thread tests, Duration patience) {
+    try {
+      return tests.join(patience);
+    } catch (InterruptedException _) {
+      // Taken as a wish to stop. The flag stays clear: the schema is still to be emptied.
+      signalled = true;
+      return false;
+    }
+  }
+
+  private void onSignal(CountDownLatch ended) {
+    signalled = true;
+    try {
+      boolean _ = ended.await(LONGEST_CLEANING.toSeconds(), TimeUnit.SECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private String cleanUp(Claim claim, StoreTables tables, CheckedStores stores) {
+    try {
+      stores.closeAll();
+      remove(schema, claim, tables);
+      return state(schema);
+    } catch (CheckFailure e) {
+      problems.add("Not cleaned up: " + explained(e));
+      return e.exitCode() == ExitCode.CONFLICT
+          ? "Left in " + schema + ": what now belongs to others."
+          : "Tables are left in " + schema + ": run this command once with --clean.";
+    }
+  }
+
+  private static void remove(CheckedSchema schema, Claim claim, StoreTables tables) {
+    claim.require();
+    schema.database().execute("drop table if exists " + Rates.TABLE);
+    if (tables.belongToServer()) {
+      claim.release();
+      throw tables.takenByServer();
+    }
+    tables.remove();
+    claim.release();
+  }
+
+  private static String state(CheckedSchema schema) {
+    SortedSet<String> left = schema.everything();
+    return left.isEmpty()
+        ? "Nothing is left in " + schema + "."
+        : "Left in "
+            + schema
+            + ", because the check did not make it: "
+            + CheckedSchema.some(left)
+            + ".";
+  }
+}

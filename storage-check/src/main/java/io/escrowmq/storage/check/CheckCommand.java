@@ -1,0 +1,168 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.commandline.CliException;
+import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.commandline.Typed;
+import io.escrowmq.server.files.DurationText;
+import io.escrowmq.spi.storage.TimeSource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Unmatched;
+import picocli.CommandLine;
+
+/** {@code mq storage check}: what is typed, and the exit code. */
+@Command(
+    name = "mq storage check",
+    description = {
+      "Checks that the jdbc engine works on your database: runs the engine's contract tests in an"
+          + " empty schema, and measures the engine beside a bare insert loop. Needs no right"
+          + " outside that schema, and leaves it empty.",
+      "Exit code 0 means that every test passed. See docs/operating/storage-check.md."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+final class CheckCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--url",
+      required = true,
+      paramLabel = "URL",
+      description =
+          "The empty schema: jdbc:postgresql://HOST:PORT/DATABASE?currentSchema=SCHEMA, or the"
+              + " empty database: jdbc:mariadb://HOST:PORT/DATABASE.")
+  private String url;
+
+  @Option(names = "--user", paramLabel = "NAME", description = "Database user (as in the URL).")
+  private @Nullable String user;
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "File whose first line is the password of --user.")
+  private @Nullable Path passwordFile;
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description =
+          "A setting of the engine, storage.jdbc.*; repeatable. $${NAME} in it stands for an"
+              + " environment variable: write passwords so.")
+  private List<String> settings = List.of();
+
+  @Option(
+      names = "--only",
+      paramLabel = "SUITE",
+      split = ",",
+      completionCandidates = Suites.class,
+      description = "Only these suites: ${COMPLETION-CANDIDATES}.")
+  private List<String> only = List.of();
+
+  @Option(
+      names = "--skip",
+      paramLabel = "SUITE",
+      split = ",",
+      description = "All suites but these.")
+  private List<String> skip = List.of();
+
+  @Option(
+      names = "--time-limit",
+      paramLabel = "TIME",
+      description = "After this time the check stops, and counts as not passed (${DEFAULT-VALUE}).")
+  private String timeLimit = "1h";
+
+  @Option(
+      names = "--measure",
+      paramLabel = "TIME",
+      description = "How long each rate is measured (${DEFAULT-VALUE}).")
+  private String measure = "6s";
+
+  @Option(
+      names = "--report",
+      paramLabel = "FILE",
+      description = "Where the full report goes (storage-check-DATE-TIME.txt).")
+  private @Nullable Path reportFile;
+
+  @Option(names = "--clean", description = "Only removes the tables that a killed check left.")
+  private boolean clean;
+
+  /** Taken here, because picocli would repeat them, and one may be a password. */
+  @Unmatched private List<String> unmatched = new ArrayList<>();
+
+  private final TimeSource time;
+
+  CheckCommand(TimeSource time) {
+    this.time = time;
+  }
+
+  @Override
+  public Integer call() {
+    refuseUnmatched();
+    Target target = Typed.parse(spec, () -> Target.of(url, allSettings()));
+    Check.Plan plan =
+        Typed.parse(
+            spec,
+            () ->
+                new Check.Plan(
+                    Suites.chosen(only, skip),
+                    duration("--time-limit", timeLimit),
+                    duration("--measure", measure)));
+    CommandLine line = spec.commandLine();
+    try (Database database = Database.connect(target, time)) {
+      CheckedSchema schema = CheckedSchema.find(database);
+      if (clean) {
+        line.getOut().println(Check.clean(schema, line.getErr()));
+        return ExitCode.OK;
+      }
+      Report report = new Report(line.getOut(), line.getErr(), reportFile, target);
+      return new Check(schema, plan, report).run() ? ExitCode.OK : ExitCode.FAILED;
+    } catch (CheckFailure e) {
+      throw new CliException(e.exitCode(), String.valueOf(e.getMessage()), e.remedy());
+    }
+  }
+
+  private void refuseUnmatched() {
+    if (!unmatched.isEmpty()) {
+      String first = unmatched.getFirst();
+      throw new ParameterException(
+          spec.commandLine(),
+          first.startsWith("--")
+              ? "Unknown option " + first.replaceFirst("=.*", "")
+              : "An argument belongs to no option; it is not shown, because it may be a password");
+    }
+  }
+
+  private List<String> allSettings() {
+    List<String> all = new ArrayList<>(settings);
+    if (user != null) {
+      all.add(Target.PREFIX + "username=" + user);
+    }
+    if (passwordFile != null) {
+      all.add(Target.PREFIX + "password-file=" + passwordFile);
+    }
+    return all;
+  }
+
+  private static Duration duration(String option, String text) {
+    Duration duration;
+    try {
+      duration = DurationText.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(option + ": " + e.getMessage(), e);
+    }
+    if (!duration.isPositive() || duration.toDays() > 365) {
+      throw new IllegalArgumentException(option + " wants more than 0 and at most 365d");
+    }
+    return duration;
+  }
+}

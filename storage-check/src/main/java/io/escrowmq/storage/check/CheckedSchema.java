@@ -1,0 +1,110 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.commandline.ExitCode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The one schema that the URL names, or on MariaDB the database. */
+record CheckedSchema(Database database, String name) {
+
+  private static final int MOST_NAMED = 5;
+
+  /** Not information_schema, which hides the tables of other owners. Indexes go with tables. */
+  private static final String POSTGRESQL_TABLES =
+      "select c.relname from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid ="
+          + " c.relnamespace where n.nspname = ? and c.relkind not in ('i', 'I')";
+
+  private static final String POSTGRESQL_ROUTINES =
+      "select p.proname from pg_catalog.pg_proc p join pg_catalog.pg_namespace n on n.oid ="
+          + " p.pronamespace where n.nspname = ?";
+  private static final String MARIADB_TABLES =
+      "select table_name from information_schema.tables where table_schema = ?";
+  private static final String MARIADB_ROUTINES =
+      "select routine_name from information_schema.routines where routine_schema = ?";
+
+  /**
+   * Asks the database where its sessions are.
+   *
+   * @throws CheckFailure if that is not the schema of the URL
+   */
+  static CheckedSchema find(Database database) {
+    Target target = database.target();
+    String query = target.isMariaDb() ? "select database()" : "select current_schema()";
+    Optional<String> current =
+        database.run("name its schema", sql -> sql.first(query, row -> row.getString(1)));
+    if (target.isMariaDb()) {
+      return new CheckedSchema(
+          database,
+          current.orElseThrow(() ->
+              new CheckFailure(
+                  ExitCode.USAGE,
+                  "the URL names no database",
+                  "Name an empty one, as in jdbc:mariadb://db:3306/mq_check.")));
+    }
+    String typed = target.schema().strip();
+    String name =
+        typed.matches("\".+\"")
+            ? typed.substring(1, typed.length() - 1)
+            : typed.toLowerCase(Locale.ROOT);
+    if (current.isEmpty()) {
+      throw unusable(database, name);
+    }
+    if (!current.get().equals(name)) {
+      throw new CheckFailure(
+          ExitCode.CONFLICT,
+          "the URL names the schema " + name + ", but its sessions are in " + current.get(),
+          "Remove what else sets search_path: a parameter of the URL, or a pooler.");
+    }
+    return new CheckedSchema(database, name);
+  }
+
+  private static CheckFailure unusable(Database database, String name) {
+    String query = "select count(*) > 0 from pg_catalog.pg_namespace where nspname = ?";
+    return database.run("list its schemas", sql -> sql.isTrue(query, name))
+        ? new CheckFailure(
+            ExitCode.NO_PERMISSION,
+            "the user may not use the schema " + name,
+            "Make the user its owner: alter schema " + name + " owner to USER;")
+        : new CheckFailure(
+            ExitCode.NOT_FOUND,
+            "the schema " + name + " does not exist",
+            "Create it: create schema " + name + " authorization USER;");
+  }
+
+  /** Its tables, views and sequences. */
+  SortedSet<String> tables() {
+    return names(database.target().isMariaDb() ? MARIADB_TABLES : POSTGRESQL_TABLES);
+  }
+
+  /** The same, and its functions. */
+  SortedSet<String> everything() {
+    SortedSet<String> all = tables();
+    all.addAll(names(database.target().isMariaDb() ? MARIADB_ROUTINES : POSTGRESQL_ROUTINES));
+    return all;
+  }
+
+  private SortedSet<String> names(String query) {
+    List<String> names =
+        database.run(
+            "list what is in " + this, sql -> sql.list(query, row -> row.getString(1), name));
+    return new TreeSet<>(names);
+  }
+
+  /** The first of these names, and how many more there are. */
+  static String some(Collection<String> names) {
+    String first = names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
+    return names.size() > MOST_NAMED
+        ? first + " and " + (names.size() - MOST_NAMED) + " more"
+        : first;
+  }
+
+  @Override
+  public String toString() {
+    return (database.target().isMariaDb() ? "the database " : "the schema ") + name;
+  }
+}

@@ -1,0 +1,148 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.storage.check.CheckedEngine.Place;
+import io.escrowmq.storage.check.Result.Verdict;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.UniqueId;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.LauncherDiscoveryRequest;
+import org.junit.platform.launcher.LauncherSession;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/** Runs the tests of the contract kit one by one, each on empty tables. Used by one thread. */
+final class Kit implements AutoCloseable {
+
+  /** Its first store lies idle: the killed process writes the second. */
+  private static final String CRASH = "Crash";
+
+  /** Tests that cannot be told from the questions they ask, by their methods. */
+  private static final Map<String, String> LEFT_OUT =
+      Map.of(
+          "nothingIsClaimedThatNoSuiteProves",
+          "expects a database on a single machine",
+          "whatForgetsEverythingClaimsNothing",
+          "about engines that keep nothing");
+
+  /** Each step is some round trips, so there are fewer than for an engine with files. */
+  private static final Map<String, String> SIZES =
+      Map.of(
+          "escrowmq.kit.queues", "10000",
+          "escrowmq.kit.copy.queues", "2000",
+          "escrowmq.model.steps", "600");
+
+  private final LauncherSession session = LauncherFactory.openSession();
+
+  /** A method of a suite. */
+  record Case(String suite, String method, UniqueId id) {
+
+    /** As a sentence: {@code Hold: a repeated hold changes nothing}. */
+    String title() {
+      return suite + ": " + method.replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+    }
+  }
+
+  Kit() {
+    SIZES.forEach(System.getProperties()::putIfAbsent);
+  }
+
+  /** The tests of these suites, by suite. */
+  List<Case> cases(List<String> suites) {
+    TestPlan plan =
+        session
+            .getLauncher()
+            .discover(request(DiscoverySelectors.selectClass(CheckedContract.class)));
+    List<Case> cases = new ArrayList<>();
+    for (TestIdentifier root : plan.getRoots()) {
+      for (TestIdentifier test : plan.getDescendants(root)) {
+        String suite = plan.getParent(test).orElseThrow().getDisplayName();
+        if (test.getSource().orElse(null) instanceof MethodSource source
+            && suites.contains(suite)) {
+          cases.add(new Case(suite, source.getMethodName(), test.getUniqueIdObject()));
+        }
+      }
+    }
+    cases.sort(Comparator.comparing(Case::suite).thenComparing(Case::method));
+    return cases;
+  }
+
+  /**
+   * Runs a test. One with two stores runs twice, so that each of them has been the checked one.
+   *
+   * @throws CheckFailure if the tables cannot be emptied
+   */
+  Result run(Case test, StoreTables tables, CheckedStores stores) {
+    String reason = LEFT_OUT.get(test.method());
+    if (reason != null) {
+      return Result.leftOut(reason);
+    }
+    boolean kills = test.suite().equals(CRASH);
+    Map<String, String> options = stores.target().forTests(kills);
+    for (Place place : kills ? List.of(Place.SECOND) : List.of(Place.values())) {
+      stores.closeAll();
+      tables.empty();
+      CheckedEngine engine = new CheckedEngine(stores, place, options);
+      Result result = run(test, engine);
+      if (result.verdict() != Verdict.PASSED) {
+        return result.withNotes(
+            engine.used(Place.SECOND) ? "in the checked schema: the " + place + " store\n" : "");
+      }
+      if (!engine.used(place)) {
+        return Result.failed(new IllegalStateException("the test did not use the database"));
+      }
+      if (!engine.used(Place.SECOND)) {
+        break;
+      }
+    }
+    return Result.PASSED;
+  }
+
+  private Result run(Case test, CheckedEngine engine) {
+    CheckedContract.use(session, engine);
+    List<Result> results = new ArrayList<>();
+    TestExecutionListener listener =
+        new TestExecutionListener() {
+          @Override
+          public void executionFinished(TestIdentifier ended, TestExecutionResult result) {
+            Throwable why = result.getThrowable().orElse(null);
+            if (why != null) {
+              boolean aborted = result.getStatus() == TestExecutionResult.Status.ABORTED;
+              results.add(
+                  aborted ? Result.leftOut(String.valueOf(why.getMessage())) : Result.failed(why));
+            } else if (ended.isTest()) {
+              results.add(Result.PASSED);
+            }
+          }
+        };
+    session.getLauncher().execute(request(DiscoverySelectors.selectUniqueId(test.id())), listener);
+    return Stream.of(Verdict.FAILED, Verdict.LEFT_OUT, Verdict.PASSED)
+        .flatMap(worst -> results.stream().filter(result -> result.verdict() == worst))
+        .findFirst()
+        .orElseGet(() -> Result.failed(new IllegalStateException("JUnit did not run the test")));
+  }
+
+  private static LauncherDiscoveryRequest request(DiscoverySelector selector) {
+    return LauncherDiscoveryRequestBuilder.request()
+        .selectors(selector)
+        // Nothing outside may let tests run side by side on the same tables.
+        .enableImplicitConfigurationParameters(false)
+        .configurationParameter("junit.jupiter.execution.timeout.default", "15 m")
+        .build();
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}

@@ -1,0 +1,53 @@
+package io.escrowmq.storage.check;
+
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Takes what tests and engine print, such as seeds and warnings, in place of standard output and
+ * standard error. Thread-safe.
+ */
+final class Notes extends OutputStream {
+
+  private static final int MOST_BYTES = 32 * 1024;
+
+  private final ByteArrayOutputStream taken = new ByteArrayOutputStream();
+  private final PrintStream out = System.out;
+  private final PrintStream err = System.err;
+
+  private Notes() {}
+
+  /** Takes everything until it is closed. */
+  static Notes begin() {
+    Notes notes = new Notes();
+    PrintStream stream = new PrintStream(notes, true, StandardCharsets.UTF_8);
+    System.setOut(stream);
+    System.setErr(stream);
+    return notes;
+  }
+
+  @Override
+  public void write(int value) {
+    write(new byte[] {(byte) value}, 0, 1);
+  }
+
+  @Override
+  public synchronized void write(byte[] bytes, int from, int length) {
+    taken.write(bytes, from, Math.min(length, MOST_BYTES - taken.size()));
+  }
+
+  /** The beginning of what was printed since the last call. */
+  synchronized String take() {
+    String text = taken.toString(StandardCharsets.UTF_8);
+    taken.reset();
+    return text;
+  }
+
+  @Override
+  public void close() {
+    System.setOut(out);
+    System.setErr(err);
+  }
+}

@@ -1,0 +1,212 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+
+/**
+ * Measures the engine and a bare insert loop in turns, so that both meet the same load of others.
+ * Every write is durable. Used by one thread.
+ */
+final class Rates {
+
+  static final String TABLE = "mq_check_rows";
+  static final int BODY_BYTES = 256;
+
+  private static final int ROWS_A_COMMIT = 500;
+  private static final int IN_FLIGHT = 1000;
+  private static final int TURNS = 3;
+
+  /** Bounds the room that a fast database needs. */
+  private static final int MOST_A_TURN = 100_000;
+
+  private static final int QUEUES = 8;
+  private static final int PATIENCE_SECONDS = 120;
+
+  private final Database database;
+  private final CheckedStores stores;
+  private final TimeSource time;
+  private final long turnNs;
+  private final Random bodies = new Random(1);
+  private long rows;
+  private long messages;
+
+  /** What the engine does in a second, and the bare loop that it is compared with. */
+  record Rate(String load, double engine, double bare, String bareLoad) {}
+
+  /** Writes for a turn, and answers how many. */
+  private static final class Load {
+    private final LongUnaryOperator writeSince;
+    private long count;
+    private long nanos;
+
+    Load(LongUnaryOperator writeSince) {
+      this.writeSince = writeSince;
+    }
+
+    double perSecond() {
+      return count * 1e9 / nanos;
+    }
+  }
+
+  /** With the time that each load is measured for. */
+  Rates(Database database, CheckedStores stores, Duration each) {
+    this.database = database;
+    this.stores = stores;
+    this.time = database.time();
+    this.turnNs = each.toNanos() / TURNS;
+  }
+
+  /** Measures on tables that are empty; fails if the store lacks what it acknowledged. */
+  List<Rate> measure() {
+    String body = database.target().isMariaDb() ? "varbinary(" + BODY_BYTES + ")" : "bytea";
+    database.create(TABLE, "id bigint not null primary key, body " + body + " not null");
+    StorageSettings settings =
+        StorageSettings.defaults(Path.of("")).withOptions(database.target().forRates());
+    try (Storage storage = stores.open(settings, StorageContext.system())) {
+      Load bareSingle = new Load(began -> insert(1, began));
+      Load single = new Load(began -> write(1, began, () -> append(storage)));
+      Load bareMany = new Load(began -> insert(ROWS_A_COMMIT, began));
+      Load many = new Load(began -> write(IN_FLIGHT, began, () -> append(storage)));
+      Load transactions = new Load(began -> write(IN_FLIGHT, began, () -> transact(storage)));
+      inTurns(List.of(bareSingle, single, bareMany, many, transactions));
+      long stored =
+          LongStream.range(0, QUEUES).map(i -> storage.log().bounds(queue(i)).size()).sum();
+      if (stored != messages) {
+        throw new IllegalStateException(
+            messages + " messages were acknowledged, " + stored + " are there");
+      }
+      String batches = ROWS_A_COMMIT + " rows a commit";
+      return List.of(
+          new Rate(
+              "messages, one at a time",
+              single.perSecond(),
+              bareSingle.perSecond(),
+              "1 row a commit"),
+          new Rate(
+              "messages, " + IN_FLIGHT + " at a time",
+              many.perSecond(),
+              bareMany.perSecond(),
+              batches),
+          new Rate(
+              "transactions, " + IN_FLIGHT + " at a time",
+              transactions.perSecond(),
+              bareMany.perSecond(),
+              batches));
+    }
+  }
+
+  private void inTurns(List<Load> loads) {
+    // The first turn warms the JVM and the database up.
+    for (int turn = 0; turn <= TURNS; turn++) {
+      for (Load load : loads) {
+        long began = time.nanos();
+        long count = load.writeSince.applyAsLong(began);
+        if (turn > 0) {
+          load.count += count;
+          load.nanos += time.nanos() - began;
+        }
+      }
+    }
+  }
+
+  private boolean goesOn(long began, long count) {
+    stores.requireRunning();
+    return count == 0 || (count < MOST_A_TURN && time.nanos() - began < turnNs);
+  }
+
+  private long insert(int rowsACommit, long began) {
+    String insert =
+        "insert into "
+            + TABLE
+            + " values "
+            + String.join(", ", Collections.nCopies(rowsACommit, "(?, ?)"));
+    long count = 0;
+    while (goesOn(began, count)) {
+      count +=
+          database.run(
+              "insert into " + TABLE,
+              sql -> {
+                List<Object> values = new ArrayList<>();
+                for (int i = 0; i < rowsACommit; i++) {
+                  values.add(rows++);
+                  values.add(body());
+                }
+                return sql.update(insert, values);
+              });
+    }
+    return count;
+  }
+
+  private long write(int inFlight, long began, Supplier<CompletionStage<WriteReceipt>> next) {
+    Deque<CompletionStage<WriteReceipt>> pending = new ArrayDeque<>();
+    long count = 0;
+    for (; goesOn(began, count); count++) {
+      pending.add(next.get());
+      if (pending.size() == inFlight) {
+        await(pending.remove());
+      }
+    }
+    pending.forEach(Rates::await);
+    return count;
+  }
+
+  private static void await(CompletionStage<WriteReceipt> write) {
+    var _ = write.toCompletableFuture().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+  }
+
+  private CompletionStage<WriteReceipt> append(Storage storage) {
+    QueueId queue = queue(messages++);
+    return storage.write(WriteBatch.of(new Mutation.Append(queue, message(queue))));
+  }
+
+  /** A half message, and its commit when it is durable. */
+  private CompletionStage<WriteReceipt> transact(Storage storage) {
+    QueueId queue = queue(messages++);
+    HoldId id = new HoldId(bodies.nextLong(), messages);
+    Mutation hold =
+        new Mutation.Hold(
+            id, queue, message(queue), HoldKind.TRANSACTION, time.nowMs() + 60_000, Bytes.EMPTY);
+    return storage
+        .write(WriteBatch.of(hold))
+        .thenCompose(_ -> storage.write(WriteBatch.of(new Mutation.Release(id))));
+  }
+
+  private static QueueId queue(long number) {
+    return new QueueId("rates", (int) (number % QUEUES));
+  }
+
+  private Message message(QueueId queue) {
+    return SampleMessages.builder(queue, "").body(body()).build();
+  }
+
+  /** One that no database can compress. */
+  private byte[] body() {
+    byte[] body = new byte[BODY_BYTES];
+    bodies.nextBytes(body);
+    return body;
+  }
+}

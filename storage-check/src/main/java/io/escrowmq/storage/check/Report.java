@@ -1,0 +1,219 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.storage.check.Result.Verdict;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a check says: the essentials as they become known, and at the end a file with the same and
+ * every test's details. Thread-safe.
+ */
+final class Report {
+
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private final Target target;
+  private final StringBuilder said = new StringBuilder();
+  private final List<Entry> entries = new ArrayList<>();
+  private @Nullable Path file;
+  private boolean ended;
+
+  private record Entry(String suite, String title, Result result, long nanos) {}
+
+  /** With the file that was asked for, if any. */
+  Report(PrintWriter out, PrintWriter err, @Nullable Path file, Target target) {
+    this.out = out;
+    this.err = err;
+    this.file = file;
+    this.target = target;
+  }
+
+  /**
+   * Makes the file now, so that no check runs for an hour in vain.
+   *
+   * @throws CheckFailure if it cannot be written
+   */
+  synchronized void begin(Instant now) {
+    if (file == null) {
+      Path here = Path.of("").toAbsolutePath();
+      Path folder = Files.isWritable(here) ? here : Path.of(System.getProperty("java.io.tmpdir"));
+      file = folder.resolve("storage-check-" + STAMP.format(now) + ".txt");
+    }
+    save("The check has not ended.\n");
+    String version = Report.class.getPackage().getImplementationVersion();
+    say(
+        "EscrowMQ %s, storage check, %s",
+        Objects.requireNonNullElse(version, "development"), now.truncatedTo(ChronoUnit.SECONDS));
+  }
+
+  synchronized void fact(String name, String value) {
+    say("  %-11s %s", name, value);
+  }
+
+  /** Only for whoever waits. */
+  void progress(String text) {
+    err.println(text);
+  }
+
+  synchronized void add(String suite, String title, Result result, long nanos) {
+    entries.add(new Entry(suite, title, result, nanos));
+  }
+
+  /** The line of a suite whose tests were added. */
+  synchronized void suite(String suite, int planned) {
+    List<Entry> own = entries.stream().filter(entry -> entry.suite().equals(suite)).toList();
+    if (own.size() == entries.size()) {
+      say("");
+    }
+    say(
+        "  %-13s %-36s %6.1f s",
+        suite, counts(own, planned), own.stream().mapToLong(Entry::nanos).sum() / 1e9);
+  }
+
+  synchronized void rates(List<Rates.Rate> rates) {
+    say("");
+    say("Durable writes of %d bytes, per second:", Rates.BODY_BYTES);
+    say("  %-30s %9s %12s %6s", "", "engine", "bare insert", "ratio");
+    for (Rates.Rate rate : rates) {
+      say(
+          "  %-30s %,9.0f %,12.0f %6.2f  (bare: %s)",
+          rate.load(), rate.engine(), rate.bare(), rate.engine() / rate.bare(), rate.bareLoad());
+    }
+  }
+
+  /**
+   * Says what did not pass and the verdict, and writes the file.
+   *
+   * @param problems what kept the check from ending as planned
+   * @param schema in what state it was left
+   * @return true if tests passed, and every test that applies did
+   */
+  synchronized boolean end(Check.Plan plan, int planned, List<String> problems, String schema) {
+    failures();
+    leftOut();
+    say("");
+    problems.forEach(problem -> say("%s", problem));
+    say("%s", schema);
+    boolean passed =
+        problems.isEmpty()
+            && entries.size() == planned
+            && count(entries, Verdict.FAILED) == 0
+            && count(entries, Verdict.PASSED) > 0;
+    int all = Suites.all().size();
+    int chosen = plan.suites().size();
+    say("Report: %s", String.valueOf(file));
+    say(
+        "%s: %s%s",
+        passed ? "PASSED" : "NOT PASSED",
+        counts(entries, planned),
+        chosen == all ? "" : "; only " + chosen + " of " + all + " suites were chosen");
+    ended = true;
+    save(said + details());
+    return passed;
+  }
+
+  private void failures() {
+    Map<String, List<Entry>> reasons = byReason(Verdict.FAILED);
+    if (!reasons.isEmpty()) {
+      say("");
+      say("Failed:");
+      reasons.forEach((reason, tests) -> {
+        tests.forEach(test -> say("  %s", test.title()));
+        say("      -> %s", reason);
+      });
+    }
+  }
+
+  private void leftOut() {
+    Map<String, List<Entry>> reasons = byReason(Verdict.LEFT_OUT);
+    if (!reasons.isEmpty()) {
+      say("");
+      say("Left out, because they say nothing about your database:");
+      reasons.forEach((reason, tests) -> {
+        String suites = tests.stream().map(Entry::suite).distinct().collect(Collectors.joining(", "));
+        say("  %2d in %s: %s", tests.size(), suites, reason);
+      });
+    }
+  }
+
+  private Map<String, List<Entry>> byReason(Verdict verdict) {
+    return entries.stream()
+        .filter(is(verdict))
+        .collect(Collectors.groupingBy(entry -> entry.result().reason(), LinkedHashMap::new, Collectors.toList()));
+  }
+
+  private static String counts(List<Entry> entries, int planned) {
+    Map<String, Long> counts = new LinkedHashMap<>();
+    counts.put("FAILED", count(entries, Verdict.FAILED));
+    counts.put("left out", count(entries, Verdict.LEFT_OUT));
+    counts.put("not run", (long) planned - entries.size());
+    StringBuilder text = new StringBuilder(count(entries, Verdict.PASSED) + " passed");
+    counts.forEach((word, count) -> text.append(count == 0 ? "" : ", " + count + " " + word));
+    return text.toString();
+  }
+
+  private static long count(List<Entry> entries, Verdict verdict) {
+    return entries.stream().filter(is(verdict)).count();
+  }
+
+  private static Predicate<Entry> is(Verdict verdict) {
+    return entry -> entry.result().verdict() == verdict;
+  }
+
+  private String details() {
+    StringBuilder text = new StringBuilder("\nEvery test that was run or left out:\n");
+    for (Entry entry : entries) {
+      Result result = entry.result();
+      text.append(
+          String.format(
+              Locale.ROOT,
+              "%-8s %6.1f s  %s\n",
+              result.verdict().name().replace('_', ' '),
+              entry.nanos() / 1e9,
+              entry.title()));
+      text.append(result.reason().indent(19)).append(result.details().indent(19));
+    }
+    return target.hide(text.toString());
+  }
+
+  private void say(String format, Object... values) {
+    // A test that did not end when it was told to may still speak.
+    if (!ended) {
+      String line = target.hide(String.format(Locale.ROOT, format, values));
+      out.println(line);
+      said.append(line).append('\n');
+    }
+  }
+
+  private void save(String text) {
+    try {
+      Files.write(Objects.requireNonNull(file), text.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new CheckFailure(
+          ExitCode.FAILED,
+          "the report cannot be written: " + e,
+          "Name another file with --report.",
+          e);
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.copy.CopyMark;
+import io.escrowmq.storage.jdbc.JdbcStorageProvider;
+import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.rows.Sql;
+import io.escrowmq.tx.ServerSecret;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The engine's tables in the checked schema. The engine makes them, as it does for a server. They
+ * are then emptied for each test, because a distributed database takes seconds to make one.
+ *
+ * <p>A server that is started on the schema by mistake is kept out: by the engine while the check
+ * has the store open, and otherwise by the mark of an unfinished copy. One that gets in all the
+ * same is known by its secret, and nothing is deleted from then on. Thread-safe.
+ */
+final class StoreTables {
+
+  /** Tables of the engine that are not part of a store's contents, in the order of dropping. */
+  private static final List<String> VERSIONS = List.of("mq_flyway_history", "mq_schema");
+
+  private static final Pattern CREATE =
+      Pattern.compile(
+          "create (?:or replace )?(table|view) (?:if not exists )?(\\w+)\\s+(?:\\(|as)");
+  private static final Pattern INSERT = Pattern.compile("insert (?:ignore )?into (\\w+)");
+
+  private final CheckedSchema schema;
+  private final Database database;
+  private final Claim claim;
+  private final List<String> views = new ArrayList<>();
+  private final List<String> contents = new ArrayList<>();
+  private final List<String> firstRows = new ArrayList<>();
+  private volatile List<TableRow> mark = List.of();
+  private Set<String> asMade = Set.of();
+  private boolean removed;
+
+  StoreTables(CheckedSchema schema, Claim claim) {
+    this.schema = schema;
+    this.database = schema.database();
+    this.claim = claim;
+    for (String statement :
+        Schema.script(database.dialect()).replaceAll("--.*", "").split(";", -1)) {
+      Matcher create = CREATE.matcher(statement.strip());
+      Matcher insert = INSERT.matcher(statement.strip());
+      if (create.lookingAt() && !VERSIONS.contains(create.group(2))) {
+        (create.group(1).equals("view") ? views : contents).add(create.group(2));
+      } else if (insert.lookingAt() && !VERSIONS.contains(insert.group(1))) {
+        firstRows.add(statement.strip());
+      }
+    }
+  }
+
+  /** Has the engine make them anew; answers what it says that a durable write survives here. */
+  synchronized Set<Mishap> make() {
+    if (removed) {
+      throw new CancellationException("the check has ended");
+    }
+    drop();
+    StorageSettings settings =
+        StorageSettings.defaults(Path.of("")).withOptions(database.target().forRates());
+    Set<Mishap> survives;
+    try (Storage storage = new JdbcStorageProvider().open(settings, StorageContext.system())) {
+      CopyMark.set(
+          storage,
+          "the test data of a storage check",
+          "Give the server a schema of its own: this one is emptied again and again.");
+      mark = storage.tables().scan(CopyMark.TABLE, Bytes.EMPTY, Optional.empty(), 10);
+      survives = storage.survives(Durability.DURABLE);
+    } catch (StorageException e) {
+      throw new CheckFailure(
+          ExitCode.FAILED, "the engine does not start: " + e.getMessage(), e.remedy(), e);
+    }
+    asMade = withPartitions();
+    return survives;
+  }
+
+  /** Makes them what they were before any store was opened. None is open. */
+  synchronized void empty() {
+    if (!withPartitions().equals(asMade)) {
+      // The engine has added or dropped partitions.
+      Set<Mishap> _ = make();
+    }
+    claim.require();
+    boolean _ =
+        database.inTransaction(
+            "empty the tables",
+            sql -> {
+              requireNoServer(sql);
+              for (String table : contents) {
+                sql.execute("delete from " + table);
+              }
+              for (String insert : firstRows) {
+                sql.execute(insert);
+              }
+              return addMark(sql);
+            });
+  }
+
+  private Set<String> withPartitions() {
+    return schema.tables().stream()
+        .filter(name -> contents.stream().anyMatch(name::startsWith))
+        .collect(Collectors.toSet());
+  }
+
+  /** Before the store is closed. */
+  void keepServersOut() {
+    boolean _ = database.inTransaction("mark the store", this::addMark);
+  }
+
+  /** False if a test has left a mark of its own, which does the same. */
+  private boolean addMark(Sql sql) throws SQLException {
+    if (has(sql, CopyMark.TABLE)) {
+      return false;
+    }
+    for (TableRow row : mark) {
+      int _ =
+          sql.update(
+              "insert into mq_row (table_name, row_key, row_value, version) values (?, ?, ?, 0)",
+              CopyMark.TABLE,
+              row.key().toArray(),
+              row.value().toArray());
+    }
+    return true;
+  }
+
+  /** After the store was opened: tests expect nothing in it but what they wrote. */
+  void removeMark() {
+    // The engine gives no row the version 0.
+    String delete = "delete from mq_row where table_name = ? and version = 0";
+    int _ = database.run("remove the store's mark", sql -> sql.update(delete, CopyMark.TABLE));
+  }
+
+  /** True if a server has made this store its own. */
+  boolean belongToServer() {
+    return schema.tables().contains("mq_row")
+        && database.run("read mq_row", sql -> has(sql, ServerSecret.TABLE));
+  }
+
+  private void requireNoServer(Sql sql) throws SQLException {
+    if (has(sql, ServerSecret.TABLE)) {
+      throw takenByServer();
+    }
+  }
+
+  CheckFailure takenByServer() {
+    return new CheckFailure(
+        ExitCode.CONFLICT,
+        "a server was started on " + schema + ", so the engine's tables there stay as they are",
+        "They may hold test data. Move that server to a schema of its own, and give the next check"
+            + " an empty one.");
+  }
+
+  private static boolean has(Sql sql, String table) throws SQLException {
+    return sql.isTrue("select count(*) > 0 from mq_row where table_name = ?", table);
+  }
+
+  /** Drops them for good. Waits until they are made, if that is under way. */
+  synchronized void remove() {
+    removed = true;
+    drop();
+  }
+
+  /** Drops those that are there, by their names and with nothing that others built upon them. */
+  private void drop() {
+    claim.require();
+    if (belongToServer()) {
+      throw takenByServer();
+    }
+    Set<String> there = schema.tables();
+    views.stream()
+        .filter(there::contains)
+        .forEach(view -> database.execute("drop view if exists " + view));
+    // The version goes last: until then no server makes tables of its own here.
+    Stream.concat(contents.stream(), VERSIONS.stream())
+        .filter(there::contains)
+        .forEach(table -> database.execute("drop table if exists " + table));
+  }
+}

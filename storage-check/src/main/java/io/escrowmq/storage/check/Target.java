@@ -1,0 +1,164 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.commandline.StoreOption;
+import io.escrowmq.spi.storage.InvalidOptions;
+import io.escrowmq.storage.jdbc.JdbcStorageProvider;
+import io.escrowmq.storage.jdbc.database.JdbcOptions;
+import io.escrowmq.storage.jdbc.database.JdbcUrl;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The place that is checked, and how the engine is set up for it.
+ *
+ * @param given the engine's options as a server with the same settings would have them
+ */
+record Target(Map<String, String> given) {
+
+  /** Of the engine's settings. */
+  static final String PREFIX = "storage.jdbc.";
+
+  private static final String SCHEMA = "currentSchema";
+  private static final Pattern SECRET = Pattern.compile("(?i).*(password|secret|pwd).*");
+
+  /** To hide a shorter one would show it: its letters are part of other words. */
+  private static final int SHORTEST_HIDDEN = 8;
+
+  /**
+   * Reads what was typed.
+   *
+   * @param settings {@code KEY=VALUE} each
+   * @throws IllegalArgumentException if it names no single schema, or a setting is of no use here
+   */
+  static Target of(String url, List<String> settings) {
+    settings.forEach(Target::requireUseful);
+    List<String> all = new ArrayList<>(settings);
+    all.add(PREFIX + "url=" + url);
+    Target target =
+        new Target(StoreOption.side("--url", JdbcStorageProvider.ID, all).settings().options());
+    JdbcOptions options;
+    try {
+      options = target.options();
+    } catch (InvalidOptions e) {
+      throw new IllegalArgumentException(
+          e.reasons().entrySet().stream()
+              .map(reason -> PREFIX + reason.getKey() + " " + reason.getValue())
+              .collect(Collectors.joining("\n")),
+          e);
+    }
+    if (options.schema() == JdbcOptions.SchemaPolicy.VALIDATE) {
+      throw new IllegalArgumentException(
+          "The check makes and drops its tables itself: leave " + PREFIX + "schema out");
+    }
+    if (options.username().isEmpty() && !options.password().isEmpty()) {
+      throw new IllegalArgumentException("A password outside the URL needs --user");
+    }
+    target.requireOneSchema();
+    return target;
+  }
+
+  private static void requireUseful(String setting) {
+    int equals = setting.indexOf('=');
+    if (equals < 1) {
+      throw new IllegalArgumentException("--set wants KEY=VALUE");
+    }
+    String key = setting.substring(0, equals).replaceFirst("^escrowmq\\.", "");
+    if (!key.startsWith(PREFIX)) {
+      throw new IllegalArgumentException(
+          "--set " + key + " would change nothing: the check uses only " + PREFIX + "*");
+    }
+    if (key.equals(PREFIX + "url")) {
+      throw new IllegalArgumentException("Name the database with --url, not with --set");
+    }
+  }
+
+  private void requireOneSchema() {
+    JdbcUrl url = options().url();
+    if (url.text().startsWith("jdbc:h2:")) {
+      throw new IllegalArgumentException(
+          "H2 is for development and needs no check: --url wants jdbc:postgresql: or jdbc:mariadb:");
+    }
+    // With a second schema in the path, the engine would take the tables of a store there.
+    if (!isMariaDb() && (schema().isBlank() || schema().matches(".*(,|\\$user).*"))) {
+      throw new IllegalArgumentException(
+          "--url has to name one schema, as in jdbc:postgresql://db:5432/bank?currentSchema=mq_check");
+    }
+    if (url.parameters().keySet().stream().anyMatch("createDatabaseIfNotExist"::equalsIgnoreCase)) {
+      throw new IllegalArgumentException(
+          "The check makes no database: leave createDatabaseIfNotExist out of --url");
+    }
+  }
+
+  JdbcOptions options() {
+    return JdbcOptions.of(given);
+  }
+
+  boolean isMariaDb() {
+    return options().url().text().startsWith("jdbc:mariadb:");
+  }
+
+  /** As a URL of PostgreSQL names it; empty if it names none. */
+  String schema() {
+    return options().url().parameters().getOrDefault(SCHEMA, "");
+  }
+
+  /** The options of a server that is patient, and deletes only when it is told to. */
+  Map<String, String> forRates() {
+    Map<String, String> options = new HashMap<>(given);
+    // What a busy database takes long for has not failed.
+    options.putIfAbsent("write-deadline-ms", "60000");
+    options.put("retention-interval-ms", "0");
+    return options;
+  }
+
+  /**
+   * The options for a test of the kit.
+   *
+   * @param afterKills whether the store is opened after its owner was killed. If not, the wait for
+   *     an owner is short, because one test waits for it in vain
+   */
+  Map<String, String> forTests(boolean afterKills) {
+    Map<String, String> options = forRates();
+    options.put("own-timeout-ms", afterKills ? "30000" : "3000");
+    // Small, so that reads come from the database and not only from memory.
+    options.putIfAbsent("tail-cache-bytes", "4096");
+    return options;
+  }
+
+  /** What was set beside the place and who enters it. */
+  String shownSettings() {
+    return new TreeMap<>(given)
+        .entrySet().stream()
+            .filter(option -> !Set.of("url", "username").contains(option.getKey()))
+            .filter(option -> !SECRET.matcher(option.getKey()).matches())
+            .map(option -> option.getKey() + "=" + option.getValue())
+            .collect(Collectors.joining(", "));
+  }
+
+  /** What a database or a library said, without any password that it repeats. */
+  String hide(String text) {
+    String hidden = text;
+    for (Map<String, String> values : List.of(given, options().url().parameters())) {
+      for (Map.Entry<String, String> value : values.entrySet()) {
+        if (SECRET.matcher(value.getKey()).matches()
+            && value.getValue().length() >= SHORTEST_HIDDEN) {
+          hidden = hidden.replace(value.getValue(), "...");
+        }
+      }
+    }
+    return hidden;
+  }
+
+  /** The URL with the schema, but with no other parameter: one may be a password. */
+  @Override
+  public String toString() {
+    String url = options().url().text();
+    return isMariaDb() ? url : url + (url.contains("?") ? '&' : '?') + SCHEMA + "=" + schema();
+  }
+}

@@ -1,0 +1,72 @@
+package io.escrowmq.storage.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.commandline.ExitCode;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What is refused before any database is asked. */
+final class OptionsTest {
+
+  private static final String PASSWORD = "correct-horse";
+  private static final String PLACE = "jdbc:postgresql://127.0.0.1:1/bank?password=" + PASSWORD;
+  private static final String URL = PLACE + "&currentSchema=mq";
+
+  private static void assertRefused(String why, String... arguments) {
+    Run run = Run.of(List.of(arguments));
+    assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.USAGE);
+    assertThat(run.err()).contains(why).doesNotContain(PASSWORD);
+    assertThat(run.out()).isEmpty();
+  }
+
+  @Test
+  void theUrlNamesOneSchemaThatIsThere() {
+    assertRefused("has to name one schema", "--url", PLACE);
+    assertRefused("has to name one schema", "--url", URL + ",public");
+    assertRefused("H2 is for development", "--url", "jdbc:h2:mem:x");
+    assertRefused(
+        "no dialect for jdbc:oracle:", "--url", "jdbc:oracle:thin:mq/" + PASSWORD + "@db");
+    assertRefused(
+        "makes no database", "--url", "jdbc:mariadb://127.0.0.1:1/x?createDatabaseIfNotExist=true");
+  }
+
+  @Test
+  void settingsThatWouldChangeNothingAreRefused() {
+    assertRefused("would change nothing", "--url", URL, "--set", "storage.durability=written");
+    assertRefused(
+        "storage.jdbc.reader-connections",
+        "--url",
+        URL,
+        "--set",
+        "storage.jdbc.reader-connection=2");
+    assertRefused(
+        "storage.jdbc.reader-connections",
+        "--url",
+        URL,
+        "--set",
+        "storage.jdbc.reader-connections=0");
+    assertRefused(
+        "makes and drops its tables", "--url", URL, "--set", "storage.jdbc.schema=validate");
+    assertRefused("needs --user", "--url", URL, "--set", "storage.jdbc.password=" + PASSWORD);
+  }
+
+  @Test
+  void suitesAndTimesAreKnownOnes() {
+    assertRefused("no suite 'Holds'", "--url", URL, "--only", "Holds");
+    assertRefused("leave no suite", "--url", URL, "--only", "hold", "--skip", "HOLD");
+    assertRefused("--time-limit: '5' has no unit", "--url", URL, "--time-limit", "5");
+    assertRefused("--measure wants more than 0", "--url", URL, "--measure", "0");
+  }
+
+  @Test
+  void aMisplacedPasswordIsNotRepeated() {
+    assertRefused("belongs to no option", "--url", URL, URL);
+    assertRefused("Expected parameter", "--set", "--url=" + URL);
+    assertRefused("Unknown option", "--url", URL, "--password=" + PASSWORD);
+    assertRefused("Unknown option", "--url", URL, "--password", PASSWORD);
+    assertRefused("--set wants KEY=VALUE", "--url", URL, "--set", PASSWORD);
+    assertRefused(
+        "not of the form", "--url", "jdbc:postgresql://mq:" + PASSWORD + "@127.0.0.1:1/bank");
+  }
+}
