@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.jdbc.database.Product;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -148,7 +149,7 @@ final class Check {
     report.fact(
         "database",
         database.run(
-            "say what it is", sql -> sql.connection().getMetaData().getDatabaseProductVersion()));
+            "say what it is", sql -> Product.of(sql.connection()).description()));
     report.fact("dialect", database.dialect());
     report.fact("URL", target.toString());
     if (!target.shownSettings().isEmpty()) {
@@ -230,7 +231,7 @@ final class Check {
               case POWER_CUT -> "a power cut";
               case NODE_LOSS -> "the loss of a machine";
             })
-        .collect(Collectors.joining(", ", "", " (by the database's settings)"));
+        .collect(Collectors.joining(", ", "", " (as far as the database tells)"));
   }
 
   private void broke(Throwable failure, CheckedStores stores) {

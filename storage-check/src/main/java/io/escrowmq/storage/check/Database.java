@@ -4,13 +4,10 @@ import io.escrowmq.commandline.ExitCode;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.Connections;
-import io.escrowmq.storage.jdbc.database.Dialect;
-import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -61,16 +58,9 @@ final class Database implements AutoCloseable {
    * @throws CheckFailure if it cannot be reached, or the engine does not run on it
    */
   static Database connect(Target target, TimeSource time) {
-    JdbcOptions options = target.options();
-    Connections connections = new Connections(options, Dialect.of(options.url()), Optional.empty());
+    Connections connections = new Connections(target.options());
     try (Connection first = connections.open("check")) {
-      Optional<String> unfit = connections.dialect().unfit(first);
-      if (unfit.isPresent()) {
-        throw new CheckFailure(
-            ExitCode.FAILED,
-            unfit.get(),
-            "Choose a database that docs/operating/databases.md lists.");
-      }
+      connections.dialect().requireFit(first);
     } catch (SQLException e) {
       throw unreachable(target, e);
     } catch (StorageException e) {
@@ -86,7 +76,7 @@ final class Database implements AutoCloseable {
           ExitCode.NOT_FOUND, message, "Create the database, or correct its name in --url.", e);
     }
     // PostgreSQL's driver says 08004 if it is asked for a password and has none.
-    if (isDenied(e) || "08004".equals(e.getSQLState())) {
+    if (isDenied(e) || (!target.isMariaDb() && "08004".equals(e.getSQLState()))) {
       return new CheckFailure(
           ExitCode.NO_PERMISSION,
           message,

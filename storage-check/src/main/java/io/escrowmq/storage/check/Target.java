@@ -121,11 +121,11 @@ record Target(Map<String, String> given) {
    * The options for a test of the kit.
    *
    * @param afterKills whether the store is opened after its owner was killed. If not, the wait for
-   *     an owner is short, because one test waits for it in vain
+   *     an owner is only a little longer than the silence after which one is taken for dead, because a test waits for it in vain
    */
   Map<String, String> forTests(boolean afterKills) {
     Map<String, String> options = forRates();
-    options.put("own-timeout-ms", afterKills ? "30000" : "3000");
+    options.put("own-timeout-ms", afterKills ? "30000" : "6000");
     // Small, so that reads come from the database and not only from memory.
     options.putIfAbsent("tail-cache-bytes", "4096");
     return options;

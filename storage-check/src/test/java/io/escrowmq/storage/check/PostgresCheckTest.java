@@ -69,20 +69,29 @@ final class PostgresCheckTest {
   }
 
   @Test
-  void suitesPassOneAfterTheOtherOnTheSameTables() throws IOException {
-    Run run = check("--only", "Trim,Survival,TornWrite,Rates", "--measure", "60ms");
+  void whatPassedWhatWasLeftOutAndTheRatesAreReported() throws IOException {
+    Run run = check("--only", "Survival,TornWrite,Rates", "--measure", "60ms");
 
     assertThat(run.code()).as("%s", run).isZero();
     assertThat(run.out())
         .containsPattern("database +PostgreSQL \\d+")
-        .containsPattern("dialect +postgresql")
+        .containsPattern("dialect +postgresql\n")
         .containsPattern("TornWrite +0 passed, 4 left out")
         .contains("4 in TornWrite: about an engine's own files")
         .containsPattern("messages, one at a time +[1-9][\\d,]* +[1-9][\\d,]* +\\d")
-        .containsPattern("\nPASSED: \\d+ passed, 6 left out; only 4 of \\d+ suites");
+        .containsPattern("\nPASSED: \\d+ passed, 6 left out; only 3 of \\d+ suites");
     assertThat(Files.readString(report))
         .startsWith(run.out())
         .containsPattern("LEFT OUT .* TornWrite: a torn tail is cut");
+    assertThat(tables()).isEmpty();
+  }
+
+  @Test
+  void theTablesOfThePlainDialectAreEmptiedAndRemovedToo() {
+    Run run = check("--only", "Trim", "--set", "storage.jdbc.dialect=postgresql-plain");
+
+    assertThat(run.code()).as("%s", run).isZero();
+    assertThat(run.out()).containsPattern("dialect +postgresql-plain");
     assertThat(tables()).isEmpty();
   }
 
