@@ -189,8 +189,7 @@ final class Check {
         doing = "test %s of %s, %s".formatted(cases.indexOf(test) + 1, cases.size(), test.title());
         long began = time.nanos();
         Result result = kit.run(test, tables, stores);
-        // What was stopped has neither passed nor failed.
-        stores.requireRunning();
+        requireRunning(stores);
         report.add(suite, test.title(), result.withNotes(notes.take()), time.nanos() - began);
       }
       report.suite(suite, own.size());
@@ -213,13 +212,24 @@ final class Check {
     } catch (CheckFailure | StorageException | CompletionException | IllegalStateException e) {
       result = Result.failed(e);
     }
-    stores.requireRunning();
+    requireRunning(stores);
     String title = Suites.RATES + ": what is acknowledged under load is stored";
     report.add(Suites.RATES, title, result.withNotes(notes.take()), time.nanos() - began);
     report.suite(Suites.RATES, 1);
     if (!rates.isEmpty()) {
       report.rates(rates);
     }
+  }
+
+  /**
+   * What was stopped has neither passed nor failed. Ctrl-C also ends a test's child process, so the
+   * test may end before the watching thread has looked.
+   */
+  private void requireRunning(CheckedStores stores) {
+    if (signalled) {
+      stores.stop();
+    }
+    stores.requireRunning();
   }
 
   private static String survives(Set<Mishap> mishaps) {
@@ -252,36 +262,36 @@ final class Check {
 
   /** Returns when the tests have ended, or were given up. */
   private void watch(Thread tests, CheckedStores stores) {
+    if (endsByItself(tests) && !stores.isStopped()) {
+      return;
+    }
+    stores.stop();
+    problems.add(
+        signalled
+            ? "Interrupted at " + doing + "."
+            : "The time was up at " + doing + ".\n    Give more with --time-limit, or run fewer suites with --only.");
+    report.progress("stopping, and removing the tables of the check");
+    tests.interrupt();
+    if (!hasEnded(tests, GRACE)) {
+      report.progress("the test does not end; removing its tables all the same");
+    }
+  }
+
+  /** Shows progress meanwhile; false as soon as the tests have to be stopped. */
+  private boolean endsByItself(Thread tests) {
     long began = time.nanos();
     Duration next = PROGRESS;
     while (!hasEnded(tests, LOOK)) {
       Duration passed = Duration.ofNanos(time.nanos() - began);
       if (signalled || passed.compareTo(plan.limit()) > 0) {
-        stores.stop();
-        problems.add(
-            signalled
-                ? "Interrupted at " + doing + "."
-                : "The time was up at "
-                    + doing
-                    + ".\n    Give more with --time-limit, or run fewer suites with --only.");
-        report.progress("stopping, and removing the tables of the check");
-        tests.interrupt();
-        if (!hasEnded(tests, GRACE)) {
-          report.progress("the test does not end; removing its tables all the same");
-        }
-        return;
+        return false;
       }
       if (passed.compareTo(next) > 0) {
-        next = next.plus(PROGRESS);
-        report.progress(
-            String.format(
-                Locale.ROOT,
-                "  ... %d:%02d, %s",
-                passed.toMinutes(),
-                passed.toSecondsPart(),
-                doing));
+        next = passed.plus(PROGRESS);
+        report.progress(String.format(Locale.ROOT, "  ... %d:%02d, %s", passed.toMinutes(), passed.toSecondsPart(), doing));
       }
     }
+    return true;
   }
 
   private boolean hasEnded(Thread tests, Duration patience) {

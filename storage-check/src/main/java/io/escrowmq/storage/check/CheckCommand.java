@@ -28,7 +28,6 @@ import picocli.CommandLine;
           + " outside that schema, and leaves it empty.",
       "Exit code 0 means that every test passed. See docs/operating/storage-check.md."
     },
-    mixinStandardHelpOptions = true,
     sortOptions = false)
 final class CheckCommand implements Callable<Integer> {
 
@@ -95,6 +94,10 @@ final class CheckCommand implements Callable<Integer> {
 
   @Option(names = "--clean", description = "Only removes the tables that a killed check left.")
   private boolean clean;
+
+  @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this text.")
+  @SuppressWarnings("UnusedVariable") // Read by picocli.
+  private boolean help;
 
   /** Taken here, because picocli would repeat them, and one may be a password. */
   @Unmatched private List<String> unmatched = new ArrayList<>();
