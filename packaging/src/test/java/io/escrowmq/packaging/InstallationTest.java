@@ -70,7 +70,8 @@ final class InstallationTest {
     assertThat(help.code()).isZero();
     // It has the names of the suites from the kit.
     assertThat(help.printed()).contains("--url", "Atomicity");
-    try (JarFile server = new JarFile(installation.folder().resolve("lib/mq-server.jar").toFile())) {
+    try (JarFile server =
+        new JarFile(installation.folder().resolve("lib/mq-server.jar").toFile())) {
       assertThat(server.getManifest().getMainAttributes().getValue("Class-Path"))
           .contains("storage-jdbc")
           .doesNotContain("junit", "assertj", "testkit", "storage-check");

@@ -148,8 +148,7 @@ final class Check {
     Target target = database.target();
     report.fact(
         "database",
-        database.run(
-            "say what it is", sql -> Product.of(sql.connection()).description()));
+        database.run("say what it is", sql -> Product.of(sql.connection()).description()));
     report.fact("dialect", database.dialect());
     report.fact("URL", target.toString());
     if (!target.shownSettings().isEmpty()) {
@@ -269,7 +268,9 @@ final class Check {
     problems.add(
         signalled
             ? "Interrupted at " + doing + "."
-            : "The time was up at " + doing + ".\n    Give more with --time-limit, or run fewer suites with --only.");
+            : "The time was up at "
+                + doing
+                + ".\n    Give more with --time-limit, or run fewer suites with --only.");
     report.progress("stopping, and removing the tables of the check");
     tests.interrupt();
     if (!hasEnded(tests, GRACE)) {
@@ -288,7 +289,13 @@ final class Check {
       }
       if (passed.compareTo(next) > 0) {
         next = passed.plus(PROGRESS);
-        report.progress(String.format(Locale.ROOT, "  ... %d:%02d, %s", passed.toMinutes(), passed.toSecondsPart(), doing));
+        report.progress(
+            String.format(
+                Locale.ROOT,
+                "  ... %d:%02d, %s",
+                passed.toMinutes(),
+                passed.toSecondsPart(),
+                doing));
       }
     }
     return true;

@@ -11,13 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
-import picocli.CommandLine;
 
 /** {@code mq storage check}: what is typed, and the exit code. */
 @Command(
@@ -95,7 +95,10 @@ final class CheckCommand implements Callable<Integer> {
   @Option(names = "--clean", description = "Only removes the tables that a killed check left.")
   private boolean clean;
 
-  @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this text.")
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Shows this text.")
   @SuppressWarnings("UnusedVariable") // Read by picocli.
   private boolean help;
 

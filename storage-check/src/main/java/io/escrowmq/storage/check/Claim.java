@@ -118,7 +118,9 @@ final class Claim implements AutoCloseable {
   static boolean isClaim(CheckedSchema schema) {
     String query =
         "select count(*) = 2 from information_schema.columns where table_schema = ? and table_name = ? and column_name in ('holder', 'beat')";
-    return schema.database().run("look at " + TABLE, sql -> sql.isTrue(query, schema.name(), TABLE));
+    return schema
+        .database()
+        .run("look at " + TABLE, sql -> sql.isTrue(query, schema.name(), TABLE));
   }
 
   private static String named(Optional<Row> row) {

@@ -150,7 +150,8 @@ final class Report {
       say("");
       say("Left out, because they say nothing about your database:");
       reasons.forEach((reason, tests) -> {
-        String suites = tests.stream().map(Entry::suite).distinct().collect(Collectors.joining(", "));
+        String suites =
+            tests.stream().map(Entry::suite).distinct().collect(Collectors.joining(", "));
         say("  %2d in %s: %s", tests.size(), suites, reason);
       });
     }
@@ -159,7 +160,9 @@ final class Report {
   private Map<String, List<Entry>> byReason(Verdict verdict) {
     return entries.stream()
         .filter(is(verdict))
-        .collect(Collectors.groupingBy(entry -> entry.result().reason(), LinkedHashMap::new, Collectors.toList()));
+        .collect(
+            Collectors.groupingBy(
+                entry -> entry.result().reason(), LinkedHashMap::new, Collectors.toList()));
   }
 
   private static String counts(List<Entry> entries, int planned) {

@@ -121,7 +121,8 @@ record Target(Map<String, String> given) {
    * The options for a test of the kit.
    *
    * @param afterKills whether the store is opened after its owner was killed. If not, the wait for
-   *     an owner is only a little longer than the silence after which one is taken for dead, because a test waits for it in vain
+   *     an owner is only a little longer than the silence after which one is taken for dead,
+   *     because a test waits for it in vain
    */
   Map<String, String> forTests(boolean afterKills) {
     Map<String, String> options = forRates();

@@ -111,8 +111,7 @@ final class PostgresCheckTest {
     assertThat(run.out())
         .containsPattern("Failed:\n(  Trim: .*\n)+ .*violates check constraint \"never\"")
         .containsPattern("NOT PASSED: \\d+ passed, \\d+ FAILED");
-    assertThat(Files.readString(report))
-        .contains("Caused by: org.postgresql.util.PSQLException");
+    assertThat(Files.readString(report)).contains("Caused by: org.postgresql.util.PSQLException");
     assertThat(tables()).isEmpty();
   }
 

@@ -64,7 +64,16 @@ final class Modules {
           Map.entry(
               "migration", Set.of("commandline", "node", "broker", "spi.protocol", "spi.storage")),
           // Of tx only the name of the table by which a server's store is known.
-          Map.entry("storage.check", Set.of("commandline", "server.files", "node", "tx", "spi.storage", "spi.storage.testkit", "storage.jdbc")),
+          Map.entry(
+              "storage.check",
+              Set.of(
+                  "commandline",
+                  "server.files",
+                  "node",
+                  "tx",
+                  "spi.storage",
+                  "spi.storage.testkit",
+                  "storage.jdbc")),
           Map.entry(
               "server",
               Set.of(
@@ -107,7 +116,8 @@ final class Modules {
               "tools.jackson",
               Set.of(
                   "protocol.remoting", "protocol.http", "server", "server.checks", "commandline")),
-          Map.entry("org.junit", Set.of("spi.storage.testkit", "spi.protocol.testkit", "storage.check")),
+          Map.entry(
+              "org.junit", Set.of("spi.storage.testkit", "spi.protocol.testkit", "storage.check")),
           Map.entry("org.apache.rocketmq", Set.of("migration")),
           Map.entry(
               "org.springframework",

@@ -65,7 +65,8 @@ final class PromisesTest {
 
   private static Object storageCheck() throws ReflectiveOperationException {
     Constructor<?> constructor =
-        Class.forName("io.escrowmq.storage.check.CheckCommand").getDeclaredConstructor(TimeSource.class);
+        Class.forName("io.escrowmq.storage.check.CheckCommand")
+            .getDeclaredConstructor(TimeSource.class);
     constructor.setAccessible(true);
     return constructor.newInstance(TimeSource.system());
   }
