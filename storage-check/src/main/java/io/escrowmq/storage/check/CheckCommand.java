@@ -11,13 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
+import picocli.CommandLine;
 
 /** {@code mq storage check}: what is typed, and the exit code. */
 @Command(
@@ -33,31 +34,7 @@ final class CheckCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--url",
-      required = true,
-      paramLabel = "URL",
-      description =
-          "The empty schema: jdbc:postgresql://HOST:PORT/DATABASE?currentSchema=SCHEMA, or the"
-              + " empty database: jdbc:mariadb://HOST:PORT/DATABASE.")
-  private String url;
-
-  @Option(names = "--user", paramLabel = "NAME", description = "Database user (as in the URL).")
-  private @Nullable String user;
-
-  @Option(
-      names = "--password-file",
-      paramLabel = "FILE",
-      description = "File whose first line is the password of --user.")
-  private @Nullable Path passwordFile;
-
-  @Option(
-      names = "--set",
-      paramLabel = "KEY=VALUE",
-      description =
-          "A setting of the engine, storage.jdbc.*; repeatable. $${NAME} in it stands for an"
-              + " environment variable: write passwords so.")
-  private List<String> settings = List.of();
+  @Mixin private final TargetOptions place = new TargetOptions();
 
   @Option(
       names = "--only",
@@ -114,7 +91,7 @@ final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     refuseUnmatched();
-    Target target = Typed.parse(spec, () -> Target.of(url, allSettings()));
+    Target target = Typed.parse(spec, place::target);
     Check.Plan plan =
         Typed.parse(
             spec,
@@ -146,17 +123,6 @@ final class CheckCommand implements Callable<Integer> {
               ? "Unknown option " + first.replaceFirst("=.*", "")
               : "An argument belongs to no option; it is not shown, because it may be a password");
     }
-  }
-
-  private List<String> allSettings() {
-    List<String> all = new ArrayList<>(settings);
-    if (user != null) {
-      all.add(Target.PREFIX + "username=" + user);
-    }
-    if (passwordFile != null) {
-      all.add(Target.PREFIX + "password-file=" + passwordFile);
-    }
-    return all;
   }
 
   private static Duration duration(String option, String text) {

@@ -1,0 +1,49 @@
+package io.escrowmq.storage.check;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say where to check, and as who. */
+final class TargetOptions {
+
+  @Option(
+      names = "--url",
+      required = true,
+      paramLabel = "URL",
+      description =
+          "The empty schema: jdbc:postgresql://HOST:PORT/DATABASE?currentSchema=SCHEMA, or the"
+              + " empty database: jdbc:mariadb://HOST:PORT/DATABASE.")
+  private String url;
+
+  @Option(names = "--user", paramLabel = "NAME", description = "Database user (as in the URL).")
+  private @Nullable String user;
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "File whose first line is the password of --user.")
+  private @Nullable Path passwordFile;
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description =
+          "A setting of the engine, storage.jdbc.*; repeatable. $${NAME} in it stands for an"
+              + " environment variable: write passwords so.")
+  private List<String> settings = List.of();
+
+  /** Fails as {@link Target#of} does. */
+  Target target() {
+    List<String> all = new ArrayList<>(settings);
+    if (user != null) {
+      all.add(Target.PREFIX + "username=" + user);
+    }
+    if (passwordFile != null) {
+      all.add(Target.PREFIX + "password-file=" + passwordFile);
+    }
+    return Target.of(url, all);
+  }
+}
