@@ -138,6 +138,9 @@ final class Pipelines extends ChannelInitializer<Channel> {
                       .initialWindowSize(WINDOW_BYTES)
                       // The address is one of them here.
                       .maxHeaderListSize(2 * MOST_HEADER_BYTES))
+              // Or some requests would be taken for the end of another one, and never answered.
+              .validateRequiredPseudoHeaders(true)
+              .frameLogger(new LateHeaders())
               .decoderEnforceMaxRstFramesPerWindow(MOST_RESETS, RESETS_WINDOW_SECONDS)
               .gracefulShutdownTimeoutMillis(LAST_STREAMS_MS)
               .build();
@@ -161,7 +164,6 @@ final class Pipelines extends ChannelInitializer<Channel> {
     protected void initChannel(Channel stream) {
       stream
           .pipeline()
-          .addLast("pseudo-headers", new PseudoHeaders())
           .addLast("http", new Http2StreamFrameToHttpObjectCodec(true))
           .addLast("exchanges", new Exchanges(node, reception, connection))
           .addLast(LAST, last);

@@ -15,6 +15,7 @@ import static io.escrowmq.protocol.http.FrameSocket.PUSH_PROMISE;
 import static io.escrowmq.protocol.http.FrameSocket.RST_STREAM;
 import static io.escrowmq.protocol.http.FrameSocket.SETTINGS;
 import static io.escrowmq.protocol.http.FrameSocket.WINDOW_UPDATE;
+import static io.escrowmq.protocol.http.FrameSocket.WITH_PRIORITY;
 import static io.escrowmq.protocol.http.FrameSocket.fields;
 import static io.escrowmq.protocol.http.FrameSocket.frame;
 import static io.escrowmq.protocol.http.FrameSocket.headers;
@@ -93,6 +94,14 @@ final class FrameRulesTest {
   /** The same without anything in it that was not said. */
   private static byte[] bare(byte[]... block) {
     return headers(END_STREAM, 1, together(block));
+  }
+
+  private static byte[] askedWithPriority(int stream) {
+    return headers(END_STREAM | WITH_PRIORITY, stream, together(numbers(0), raw(15), REQUEST));
+  }
+
+  private static byte[] trailers(int stream) {
+    return headers(END_STREAM, stream, fields("x", "y"));
   }
 
   private static byte[] manyBegun(int count) {
@@ -206,13 +215,19 @@ final class FrameRulesTest {
               "a body behind the end",
               STREAM_CLOSED,
               together(asked(1), frame(DATA, 0, 1, BODY))),
-          // Netty has this for too many trailers, where the RFC has STREAM_CLOSED.
+          new Rule(
+              "5.1", "trailers behind the end", STREAM_CLOSED, together(asked(1), trailers(1))),
+          new Rule("5.1", "a request behind the end", STREAM_CLOSED, together(asked(1), asked(1))),
+          new Rule(
+              "5.1", "another stream after that", ANSWER, together(asked(1), asked(1)), asked(3)),
+          new Rule("5.1", "a request behind the answer", BROKEN, asked(1), asked(1)),
           new Rule(
               "5.1",
-              "headers behind the end",
-              STREAM_MALFORMED,
-              together(asked(1), headers(END_STREAM, 1, fields("x", "y")))),
-          new Rule("5.1", "headers behind the answer", STREAM_CLOSED, asked(1), asked(1)),
+              "a request behind a reset",
+              BROKEN,
+              begun(1),
+              frame(RST_STREAM, 0, 1, numbers(8)),
+              asked(1)),
           new Rule(
               "5.1",
               "a body behind a reset",
@@ -221,8 +236,8 @@ final class FrameRulesTest {
               frame(RST_STREAM, 0, 1, numbers(8)),
               frame(DATA, 0, 1, BODY)),
           new Rule("5.1.1", "a stream of the server's", BROKEN, asked(2)),
-          // The first frame of a stream has closed those before it.
-          new Rule("5.1.1", "a stream out of order", STREAM_CLOSED, asked(5), asked(3)),
+          new Rule("5.1.1", "a stream out of order", BROKEN, asked(5), asked(3)),
+          new Rule("5.1.1", "one with a priority", BROKEN, asked(5), askedWithPriority(3)),
           new Rule("5.1.2", "as many streams as there may be", NOTHING, manyBegun(100)),
           new Rule("5.1.2", "one more", REFUSED, frame(SETTINGS, ACK, 0), manyBegun(101)),
           new Rule("5.1.2", "many, before the limit is confirmed", REFUSED, manyBegun(1_001)));
@@ -238,7 +253,7 @@ final class FrameRulesTest {
           new Rule(
               "6.10", "more headers of the connection", BROKEN, among(frame(CONTINUATION, 0, 0))),
           new Rule("8.1", "headers that are no trailers", STREAM_MALFORMED, begun(1), begun(1)),
-          new Rule("8.1", "trailers", ANSWER, begun(1), headers(END_STREAM, 1, fields("x", "y"))),
+          new Rule("8.1", "trailers", ANSWER, begun(1), trailers(1)),
           new Rule(
               "8.1.1",
               "a body shorter than it should be",
@@ -372,6 +387,19 @@ final class FrameRulesTest {
       socket.send(begun(1, fields("expect", "100-continue")));
       assertThat(socket.read(DATA).has(END_STREAM)).isTrue();
       assertThat(socket.read().error()).isEqualTo("NO_ERROR");
+    }
+  }
+
+  /** Section 5.1: a client may have sent them before it saw the reset. */
+  @Test
+  void aBodyAndTrailersThatCrossOurResetLeaveTheConnectionOpen() throws Exception {
+    try (FrameSocket socket = FrameSocket.open(fixture.address())) {
+      socket.send(begun(1, fields("expect", "100-continue")));
+      assertThat(socket.read(RST_STREAM).error()).isEqualTo("NO_ERROR");
+      assertThat(socket.reaction(asked(3))).isEqualTo(ANSWER);
+      assertThat(socket.reaction(together(frame(DATA, 0, 1, BODY), trailers(1))))
+          .isEqualTo(STREAM_CLOSED);
+      assertThat(socket.reaction(asked(5))).isEqualTo(ANSWER);
     }
   }
 

@@ -32,6 +32,7 @@ final class FrameSocket implements AutoCloseable {
   static final int END_STREAM = 0x1;
   static final int END_HEADERS = 0x4;
   static final int PADDED = 0x8;
+  static final int WITH_PRIORITY = 0x20;
 
   /** What no frame may be longer than, if nobody has said anything else. */
   static final int MOST_BYTES = 16_384;
