@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 final class HttpFixture implements AutoCloseable {
 
   final Broker broker;
+  final ProtocolContext context;
   final ProtocolServer server;
   private final InMemoryStorage storage;
 
@@ -44,15 +45,14 @@ final class HttpFixture implements AutoCloseable {
     Map<String, String> all = new HashMap<>(Map.of("port", "0"));
     all.putAll(options);
     HttpProtocolProvider provider = new HttpProtocolProvider();
-    server =
-        provider.start(
-            new ProtocolSettings("127.0.0.1", "127.0.0.1", all),
-            CheckedBroker.context(
-                new ProtocolContext(
-                    broker,
-                    Routes.ofOne(broker),
-                    time,
-                    address -> broker.advertise(provider.id(), address))));
+    context =
+        CheckedBroker.context(
+            new ProtocolContext(
+                broker,
+                Routes.ofOne(broker),
+                time,
+                address -> broker.advertise(provider.id(), address)));
+    server = provider.start(new ProtocolSettings("127.0.0.1", "127.0.0.1", all), context);
   }
 
   static HttpFixture with(Map<String, String> options) {

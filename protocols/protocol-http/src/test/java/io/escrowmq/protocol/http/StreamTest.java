@@ -8,8 +8,10 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.protocol.net.ConnectionLimits;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PeerFaults;
-import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProtocolSettings;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
@@ -18,11 +20,15 @@ import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.local.LocalServerChannel;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,9 +36,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A connection as a stream of bytes: whatever comes, nothing breaks and no memory is lost, and the
@@ -41,34 +49,59 @@ import org.junit.jupiter.api.Test;
 final class StreamTest {
 
   private static final HttpFixture FIXTURE = HttpFixture.with(Map.of());
-  private static final Pipelines PIPELINES = pipelines();
+  private static final Pipelines PIPELINES = pipelines(FIXTURE);
+
+  private static final HttpFixture WITH_USERS = HttpFixture.withUsers();
+  private static final Pipelines WITH_LOGIN = pipelines(WITH_USERS);
+  private static final RouteTable REAL_ROUTES = realRoutes();
+  private static final HttpCaller WITHOUT_RIGHTS = withoutRights();
 
   @AfterAll
   static void close() {
     FIXTURE.close();
+    WITH_USERS.close();
   }
 
-  private static Pipelines pipelines() {
-    PeerFaults faults = new PeerFaults(_ -> {}, _ -> {});
-    HttpNode node =
-        new HttpNode(
-            HttpSettings.parse(new ProtocolSettings("127.0.0.1", "127.0.0.1", Map.of())),
-            new ProtocolContext(FIXTURE.broker, TimeSource.system(), _ -> {}),
-            new Traffic(),
-            faults,
-            new FrameMemory().part(1 << 20),
-            Runnable::run);
+  private static HttpNode node(HttpFixture fixture) {
+    return new HttpNode(
+        HttpSettings.parse(new ProtocolSettings("127.0.0.1", "127.0.0.1", Map.of())),
+        fixture.context,
+        new Traffic(),
+        new PeerFaults(_ -> {}, _ -> {}),
+        new FrameMemory().part(1 << 20),
+        Runnable::run);
+  }
+
+  private static Pipelines pipelines(HttpFixture fixture) {
+    HttpNode node = node(fixture);
     RouteTable routes =
         new RouteTable(
             List.of(
-                Route.of("POST", "/quick/{name}", Route.Kind.QUICK, StreamTest::echo),
+                Route.of("POST", "/quick/{name}", Route.Kind.QUICK, StreamTest::echo).withKey(),
                 Route.of("POST", "/beside/{name}", Route.Kind.BESIDE, StreamTest::echo)));
     return new Pipelines(
         node,
-        new ConnectionLimits(1_000, 1_000, faults, () -> {}, HttpSettings.PREFIX),
+        new ConnectionLimits(1_000, 1_000, node.faults(), () -> {}, HttpSettings.PREFIX),
         null,
         new DefaultChannelGroup(GlobalEventExecutor.INSTANCE),
         routes);
+  }
+
+  private static RouteTable realRoutes() {
+    HttpNode node = node(WITH_USERS);
+    return HttpRoutes.of(node, new Receiving(node), new Pushing(node));
+  }
+
+  /** His requests are read and then refused, so the store stays empty and nothing waits. */
+  private static HttpCaller withoutRights() {
+    ApiClient _ = WITH_USERS.user("bob");
+    BrokerServices services = WITH_USERS.context.services();
+    Caller bob =
+        Caller.of(
+            services.authority().principal("bob").orElseThrow(),
+            InetAddress.getLoopbackAddress(),
+            _ -> {});
+    return new HttpCaller(WITH_USERS.address(), "", Optional.of(bob), services.as(bob), () -> true);
   }
 
   /** Says what it was asked. */
@@ -80,8 +113,8 @@ final class StreamTest {
   /** The server's end of a connection. */
   private static final class Served extends EmbeddedChannel {
 
-    Served() {
-      super(new LocalServerChannel(), DefaultChannelId.newInstance(), true, false, PIPELINES);
+    Served(Pipelines pipelines) {
+      super(new LocalServerChannel(), DefaultChannelId.newInstance(), true, false, pipelines);
     }
 
     @Override
@@ -96,8 +129,12 @@ final class StreamTest {
    * @param lengths of the pieces in which the bytes come
    */
   private static String say(byte[] bytes, IntSupplier lengths) {
+    return say(PIPELINES, bytes, lengths);
+  }
+
+  private static String say(Pipelines pipelines, byte[] bytes, IntSupplier lengths) {
     UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
-    Served channel = new Served();
+    Served channel = new Served(pipelines);
     channel.config().setAllocator(memory);
     int from = 0;
     while (from < bytes.length && channel.isOpen()) {
@@ -138,6 +175,74 @@ final class StreamTest {
             "POST /quick/".getBytes(ISO_8859_1),
             bytes,
             " HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(ISO_8859_1)));
+  }
+
+  private static Stream<byte[]> usualHeaders() {
+    String now = DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC));
+    return Stream.of(
+            "Host: localhost\r\nIdempotency-Key: \"a\\\"b\"\r\nUser-Agent: curl/8.5.0 x",
+            "Host: localhost:8082\r\nOrigin: http://localhost:8082\r\nSec-Fetch-Site: same-origin",
+            "Host: [::1]\r\nAuthorization: Basic YW5uOnNlY3JldC1vZi1hbm4=",
+            "Host: localhost\r\nAuthorization: MQ ann:YQ==\r\nX-MQ-Version: 1\r\nDate: " + now)
+        .map(text -> text.getBytes(ISO_8859_1));
+  }
+
+  /** Log-ins, signatures, keys and the names of hosts, on servers with and without users. */
+  @MethodSource("usualHeaders")
+  @FuzzTest(maxDuration = "60s")
+  void headers(byte[] bytes) {
+    for (String path : List.of("/quick/a", "/topics/t/messages")) {
+      byte[] request =
+          FrameSocket.together(
+              ("POST " + path + " HTTP/1.1\r\n").getBytes(ISO_8859_1),
+              bytes,
+              "\r\n\r\n".getBytes(ISO_8859_1));
+      for (Pipelines server : List.of(PIPELINES, WITH_LOGIN)) {
+        String answer = say(server, request, () -> request.length);
+        Assertions.assertFalse(answer.startsWith("HTTP/1.1 500"), answer);
+      }
+    }
+  }
+
+  private static Stream<byte[]> usualRequests() {
+    String receipts = "<ReceiptHandles><ReceiptHandle>%s</ReceiptHandle></ReceiptHandles>";
+    return Stream.of(
+            "POST /api/v1/messages?topic=t&delayMs=1 a",
+            "POST /api/v1/messages [{'topic':'t','body':'a'},{'topic':'t','bodyBase64':'AAEC'}]",
+            "POST /api/v1/groups/g/receive {'topic':'t','max':1,'filter':'a','ordered':true}",
+            "GET /api/v1/groups/g/events?topic=t&credits=1&filter=a>1&filterType=SQL92 ",
+            "POST /api/v1/groups/g/extend {'receipts':['a'],'leaseMs':1}",
+            "POST /api/v1/groups/g/retry {'receipts':['a'],'delayMs':1}",
+            "POST /api/v1/transactions {'group':'g','key':'k','checkImmunitySeconds':1}",
+            "POST /api/v1/transactions/i/messages {'group':'g','sequence':0,'topic':'t','body':'a'}",
+            "POST /api/v1/transactions/i/commit {'group':'g','messages':[0,1]}",
+            "GET /api/v1/checks/g?limit=1&cursor=c ",
+            "POST /api/v1/checks/g/h {'decision':'commit'}",
+            "GET /topics/t/messages?consumer=g&numOfMessages=1&waitseconds=1&trans=order ",
+            "DELETE /topics/t/messages?consumer=g " + receipts.formatted("a"),
+            "DELETE /topics/t/messages?trans=commit " + receipts.formatted(new HoldId(1, 2)))
+        .map(text -> text.replace('\'', '"').getBytes(ISO_8859_1));
+  }
+
+  /** Method, address and body for the server's real routes, with spaces between them. */
+  @MethodSource("usualRequests")
+  @FuzzTest(maxDuration = "60s")
+  void routes(byte[] bytes) {
+    String[] parts = new String(bytes, ISO_8859_1).split(" ", 3);
+    if (parts.length == 3) {
+      FullHttpResponse answer =
+          CompletableFuture.completedFuture(ByteBuffer.wrap(parts[2].getBytes(ISO_8859_1)))
+              .thenCompose(body -> {
+                Request request = REAL_ROUTES.find(parts[0], parts[1], WITHOUT_RIGHTS);
+                return request.route().handler().answer(request, body);
+              })
+              .exceptionally(Problems::answer)
+              .join()
+              .response(true);
+      int status = answer.status().code();
+      boolean _ = answer.release();
+      Assertions.assertTrue(status < 500, () -> "status " + status);
+    }
   }
 
   /** What a consumer says on its socket. */
