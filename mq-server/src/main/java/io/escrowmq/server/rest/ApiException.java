@@ -70,7 +70,7 @@ public final class ApiException extends RuntimeException {
   }
 
   /** Where a filter answers instead of a controller. */
-  void write(HttpServletResponse response) throws IOException {
+  public void write(HttpServletResponse response) throws IOException {
     response.setStatus(status.value());
     response.setContentType(TYPE);
     response.getOutputStream().write(json().getBytes(StandardCharsets.UTF_8));

@@ -41,7 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Where servers share a store, any server answers for any broker: a request with the parameter
  * {@code broker} goes to the server that has it, and {@link AnsweredBy} says who answers one
  * without it. So a topic is created, changed or deleted on all brokers, unless one is named. An
- * {@link ApiException} is answered by {@link BodyLimits}.
+ * {@link ApiException} is answered by {@code BodyLimits}.
  */
 @Component
 final class ClusterForwarding extends OncePerRequestFilter {

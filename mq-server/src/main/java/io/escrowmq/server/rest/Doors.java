@@ -26,7 +26,7 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
   }
 
   /** All brokers that this server serves, as the caller may use them. */
-  List<BrokerServices> here() {
+  public List<BrokerServices> here() {
     return NodeLifecycle.brokers(lifecycle.require()).stream()
         .map(broker -> broker.as(caller.current()))
         .toList();

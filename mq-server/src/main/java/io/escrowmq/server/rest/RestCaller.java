@@ -15,21 +15,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Who makes the current request, as {@link RestGuard} found out, and why.
+ * Who makes the current request, as the package {@code guard} found out, and why.
  *
  * @param request stands for the one that the current thread works on
  */
 @Component
 public record RestCaller(HttpServletRequest request) {
 
-  /** Where {@link RestGuard} leaves the user that it knows. */
-  static final String PRINCIPAL = "io.escrowmq.principal";
+  /** Where a log-in leaves its user. */
+  public static final String PRINCIPAL = "io.escrowmq.principal";
 
   /** Where the name is left that a request gives for itself. */
-  static final String NAMED = "io.escrowmq.operator";
+  public static final String NAMED = "io.escrowmq.operator";
 
   /** Where the reason is left that is in a request's body. */
-  static final String REASON = "io.escrowmq.reason";
+  public static final String REASON = "io.escrowmq.reason";
 
   private static final Pattern NAME =
       Pattern.compile("[^@\\s\\p{Cntrl}]{1,60}@[^@\\s\\p{Cntrl}]{1,60}");

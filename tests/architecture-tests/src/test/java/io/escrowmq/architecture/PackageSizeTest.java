@@ -26,7 +26,6 @@ final class PackageSizeTest {
   private static final Set<String> UNDIVIDED =
       Set.of(
           "io.escrowmq.benchmarks",
-          "io.escrowmq.server.rest",
           "io.escrowmq.spi.protocol",
           "io.escrowmq.spring");
 

@@ -1,5 +1,6 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
+import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.security.Principal;
 import jakarta.servlet.FilterChain;

@@ -1,5 +1,6 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
+import io.escrowmq.server.rest.ApiException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.http.HttpStatus;
 

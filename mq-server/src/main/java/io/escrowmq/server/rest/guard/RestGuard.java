@@ -1,7 +1,10 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.Doors;
+import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Need;

@@ -1,4 +1,4 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

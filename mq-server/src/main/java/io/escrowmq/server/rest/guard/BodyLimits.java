@@ -1,5 +1,6 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
+import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.spi.storage.TimeSource;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ReadListener;

@@ -1,7 +1,10 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.servers;
 
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.server.rest.AnsweredBy;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.Needs;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.ShardReplicas;
 import io.escrowmq.spi.storage.ShardReplicas.Replica;

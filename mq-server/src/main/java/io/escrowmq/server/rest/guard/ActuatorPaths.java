@@ -1,4 +1,4 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
 import io.escrowmq.server.ServerAddresses;
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,5 +1,7 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.sessions.Session;
 import io.escrowmq.server.sessions.Sessions;
 import io.escrowmq.spi.protocol.http.BasicLogin;

@@ -1,4 +1,4 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.servers;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.node.EscrowCluster;
@@ -6,6 +6,9 @@ import io.escrowmq.node.NodeHealth;
 import io.escrowmq.node.ReplicaTrouble;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.server.rest.AnsweredBy;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.Needs;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.ShardReplicas;

@@ -1,4 +1,4 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,9 +1,13 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.ServerVersion;
+import io.escrowmq.server.rest.AnsweredBy;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.ForApplications;
+import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.sessions.Session;
 import io.escrowmq.server.sessions.Sessions;
 import io.escrowmq.spi.protocol.BrokerIdentity;

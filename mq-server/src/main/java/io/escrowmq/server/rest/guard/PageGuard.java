@@ -1,5 +1,6 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
+import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.protocol.http.KnownHosts;
 import io.escrowmq.spi.protocol.http.PageRules;

@@ -1,4 +1,4 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.servers;
 
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.node.NodeHealth;
@@ -6,6 +6,8 @@ import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.ServerAddresses;
 import io.escrowmq.server.ServerVersion;
+import io.escrowmq.server.rest.AnsweredBy;
+import io.escrowmq.server.rest.Needs;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.Durability;

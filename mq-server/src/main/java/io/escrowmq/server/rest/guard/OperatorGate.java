@@ -1,5 +1,8 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
+import io.escrowmq.server.rest.Doors;
+import io.escrowmq.server.rest.ForApplications;
+import io.escrowmq.server.rest.Needs;
 import io.escrowmq.spi.protocol.security.Role;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,9 +1,11 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.servers;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.node.backup.BackupException;
 import io.escrowmq.node.backup.BackupState;
 import io.escrowmq.server.StoreBackups;
+import io.escrowmq.server.rest.AnsweredBy;
+import io.escrowmq.server.rest.ApiException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,7 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.servers;
 
+import io.escrowmq.server.rest.Doors;
+import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import java.util.List;

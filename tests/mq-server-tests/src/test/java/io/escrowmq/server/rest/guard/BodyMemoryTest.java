@@ -1,8 +1,9 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.server.rest.ApiException;
 import org.junit.jupiter.api.Test;
 
 /** Large bodies share a bounded memory. */

@@ -1,4 +1,4 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.server.rest.guard;
 
 import io.escrowmq.spi.protocol.access.ForeignText;
 import io.escrowmq.spi.protocol.http.BasicLogin;

@@ -1,0 +1,2 @@
+/** Tests of what a request passes before a controller sees it. */
+package io.escrowmq.server.rest.guard;
