@@ -1,15 +1,24 @@
 package io.escrowmq.protocol.http.alibaba;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.access.ForeignText;
 import java.io.ByteArrayInputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -23,6 +32,14 @@ import javax.xml.stream.XMLStreamReader;
 final class FlatXml {
 
   private static final int MOST_ELEMENTS = 1_000;
+
+  private static final int DECLARATION_BYTES = 200;
+  private static final Pattern DECLARED_ENCODING =
+      Pattern.compile("<\\?xml\\s[^>]*encoding\\s*=\\s*[\"']([^\"']*)");
+
+  // A character for each byte.
+  private static final String UTF_8_MARK = "\357\273\277";
+  private static final List<String> UTF_16_MARKS = List.of("\376\377", "\377\376");
 
   private final List<Element> elements;
 
@@ -42,10 +59,36 @@ final class FlatXml {
     byte[] bytes = new byte[body.remaining()];
     body.get(bytes);
     try {
-      return new FlatXml(
-          elements(root, strict().createXMLStreamReader(new ByteArrayInputStream(bytes))));
+      return new FlatXml(elements(root, strict().createXMLStreamReader(characters(bytes))));
     } catch (XMLStreamException e) {
       throw refused("The body is no XML that can be read: " + e.getMessage());
+    }
+  }
+
+  /**
+   * The parser must not decode bytes itself: it prints a line to standard error for each document
+   * with a wrong one, which would let clients flood the server's output.
+   */
+  private static Reader characters(byte[] bytes) {
+    String start = new String(bytes, 0, Math.min(bytes.length, DECLARATION_BYTES), ISO_8859_1);
+    int from = start.startsWith(UTF_8_MARK) ? UTF_8_MARK.length() : 0;
+    return new InputStreamReader(
+        new ByteArrayInputStream(bytes, from, bytes.length - from), encoding(start).newDecoder());
+  }
+
+  /** By the byte order mark, or else the declaration (XML 1.0, section 4.3.3). */
+  private static Charset encoding(String start) {
+    if (UTF_16_MARKS.stream().anyMatch(start::startsWith)) {
+      return UTF_16;
+    }
+    Matcher declared = DECLARED_ENCODING.matcher(start);
+    if (!declared.lookingAt()) {
+      return UTF_8;
+    }
+    try {
+      return Charset.forName(declared.group(1));
+    } catch (IllegalArgumentException _) {
+      throw refused("The body has the unknown encoding '" + declared.group(1) + "'");
     }
   }
 
