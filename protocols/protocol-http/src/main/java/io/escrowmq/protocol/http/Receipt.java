@@ -38,14 +38,16 @@ record Receipt(Delivery delivery, String broker) {
       return Optional.empty();
     }
     try {
-      return Optional.of(
+      Receipt receipt =
           new Receipt(
               new Delivery(
                   new QueueId(parts[5], Integer.parseInt(parts[1], HEX)),
                   Long.parseLong(parts[2], HEX),
                   Long.parseLong(parts[3], HEX),
                   Integer.parseInt(parts[4], HEX)),
-              parts[6]));
+              parts[6]);
+      // The parsers also take numbers with a sign, which no server writes.
+      return receipt.text().equals(text) ? Optional.of(receipt) : Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
