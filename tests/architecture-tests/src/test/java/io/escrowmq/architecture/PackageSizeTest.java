@@ -19,15 +19,15 @@ final class PackageSizeTest {
   private static final int MOST_FILES = 45;
   private static final String SOURCES = "/src/main/java/";
 
-  /** Programs of users name their classes, so that none of them can move. */
-  private static final Set<String> PROMISED = Set.of("io.escrowmq.spi.storage");
+  /**
+   * Programs of users name their public classes, so these cannot move. The others could move only
+   * by becoming public, and thus promised.
+   */
+  private static final Set<String> PROMISED =
+      Set.of("io.escrowmq.spi.protocol", "io.escrowmq.spi.storage", "io.escrowmq.spring");
 
   /** Too large, and to be divided: take out of here what has become small enough. */
-  private static final Set<String> UNDIVIDED =
-      Set.of(
-          "io.escrowmq.benchmarks",
-          "io.escrowmq.spi.protocol",
-          "io.escrowmq.spring");
+  private static final Set<String> UNDIVIDED = Set.of("io.escrowmq.benchmarks");
 
   @Test
   void packagesStaySmall() throws IOException {
