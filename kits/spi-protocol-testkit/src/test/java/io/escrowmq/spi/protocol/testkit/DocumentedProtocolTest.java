@@ -2,13 +2,22 @@ package io.escrowmq.spi.protocol.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.node.InstalledProtocols;
+import io.escrowmq.node.NodeSettings;
+import io.escrowmq.spi.protocol.ListenerPlace;
+import io.escrowmq.spi.protocol.ProtocolProvider;
+import io.escrowmq.spi.protocol.ServerPlan;
+import io.escrowmq.spi.storage.StorageOption;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -32,6 +41,29 @@ final class DocumentedProtocolTest {
   void theProtocolOfThePagePassesTheKit() throws Exception {
     KitResult result = run(sources());
     assertThat(result.exitCode()).as("what it printed: %s", result.output()).isZero();
+  }
+
+  @Test
+  void onTheClassPathItHasSettingsAndAPortForEachShard() throws Exception {
+    URL[] path = {compile(sources()).toUri().toURL()};
+    try (URLClassLoader loader = new URLClassLoader(path, getClass().getClassLoader())) {
+      InstalledProtocols found =
+          new InstalledProtocols(
+              ServiceLoader.load(ProtocolProvider.class, loader).stream()
+                  .map(ServiceLoader.Provider::get)
+                  .toList());
+      assertThat(found.options().get("paper"))
+          .extracting(StorageOption::setting)
+          .containsExactly("enabled", "port");
+      ServerPlan shards =
+          new ServerPlan(
+              Map.of("paper", Map.of("port", "7100")), false, false, false, true, List.of());
+      for (int shard = 0; shard < 3; shard++) {
+        assertThat(found.optionsAt(new ListenerPlace(shard, shard, false), shards).get("paper"))
+            .containsEntry("port", Integer.toString(7100 + shard))
+            .containsEntry(NodeSettings.ADDRESS, "127.0.0.1");
+      }
+    }
   }
 
   /** Each mistake costs just the tests that are about it. */
@@ -68,11 +100,6 @@ final class DocumentedProtocolTest {
 
   private KitResult run(Map<String, String> sources, String... suitesLeftOut) throws Exception {
     Path classes = compile(sources);
-    Path services = Files.createDirectories(classes.resolve("META-INF/services"));
-    Files.writeString(
-        services.resolve("io.escrowmq.spi.protocol.ProtocolProvider"),
-        PACKAGE + ".PaperProvider\n");
-
     Path output = directory.resolve("output.txt");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -116,6 +143,10 @@ final class DocumentedProtocolTest {
         ToolProvider.getSystemJavaCompiler()
             .run(null, System.out, System.err, arguments.toArray(String[]::new));
     assertThat(status).as("javac of the page's code").isZero();
+    Path services = Files.createDirectories(classes.resolve("META-INF/services"));
+    Files.writeString(
+        services.resolve("io.escrowmq.spi.protocol.ProtocolProvider"),
+        PACKAGE + ".PaperProvider\n");
     return classes;
   }
 }
