@@ -1,0 +1,43 @@
+package io.escrowmq.server.rest.guard;
+
+import io.escrowmq.server.ServerAddresses;
+import jakarta.servlet.http.HttpServletRequest;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.stereotype.Component;
+
+/**
+ * Where health and metrics are: below {@code /actuator} on the port of the REST API, unless {@code
+ * management.endpoints.web.base-path} and {@code management.server.port} put them elsewhere.
+ */
+@Component
+final class ActuatorPaths {
+
+  static final String USUAL = "/actuator";
+  private static final String HEALTH = "/health";
+  static final String USUAL_HEALTH = USUAL + HEALTH;
+
+  private final ServerAddresses addresses;
+  private final String base;
+
+  ActuatorPaths(
+      ServerAddresses addresses,
+      @Value("${management.endpoints.web.base-path:" + USUAL + "}") String base) {
+    this.addresses = addresses;
+    this.base = base.endsWith("/") ? base.substring(0, base.length() - 1) : base;
+  }
+
+  /** The path of a request as it would be in the usual place. */
+  String usual(HttpServletRequest request) {
+    String path = request.getServletPath();
+    boolean apart = addresses.isManagement(request.getLocalPort());
+    if (isIn(base, path) && (apart || !base.isEmpty() || isIn(HEALTH, path))) {
+      return USUAL + path.substring(base.length());
+    }
+    return apart ? USUAL + path : path;
+  }
+
+  /** Whether a path is this place or below it. */
+  static boolean isIn(String place, String path) {
+    return path.equals(place) || path.startsWith(place + "/");
+  }
+}

@@ -1,0 +1,102 @@
+package io.escrowmq.server.rest.guard;
+
+import io.escrowmq.spi.protocol.access.ForeignText;
+import io.escrowmq.spi.protocol.http.BasicLogin;
+import io.escrowmq.spi.protocol.http.LoginPace;
+import io.escrowmq.spi.storage.TimeSource;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import jakarta.servlet.http.HttpServletRequest;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
+
+/**
+ * Log-ins at the REST API: refused ones are counted, told in the log, a line a minute at most, and
+ * slowed down. Thread-safe.
+ */
+@Component
+final class Logins {
+
+  private static final Logger log = LoggerFactory.getLogger(Logins.class);
+  private static final long LOG_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final TimeSource time = TimeSource.system();
+  private final LoginPace pace = new LoginPace(time);
+  private final LongAdder refused = new LongAdder();
+  private final LongAdder delayed = new LongAdder();
+  private long loggedAtNanos = time.nanos() - LOG_EVERY_NANOS;
+  private long notLogged;
+
+  Logins(PrometheusRegistry registry) {
+    registry.register(
+        counter("escrowmq_rest_logins_refused", "Log-ins with a wrong name or secret.", refused));
+    registry.register(
+        counter(
+            "escrowmq_rest_logins_delayed",
+            "Log-ins that were told to wait, after too many wrong ones.",
+            delayed));
+  }
+
+  private static Collector counter(String name, String help, LongAdder count) {
+    return () ->
+        CounterSnapshot.builder()
+            .name(name)
+            .help(help)
+            .dataPoint(CounterDataPointSnapshot.builder().value((double) count.sum()).build())
+            .build();
+  }
+
+  /**
+   * How long the caller has to wait before it may try; zero if it need not. Also who has the right
+   * secret waits: else an answer at once would say that a guess was right.
+   */
+  Duration pause(HttpServletRequest request, BasicLogin login) {
+    String user = login.name();
+    Duration pause = user.isEmpty() ? Duration.ZERO : pace.pause(address(request), user);
+    if (pause.isPositive()) {
+      delayed.increment();
+    }
+    return pause;
+  }
+
+  /** Remembers how a try ended. A request without a name is none. */
+  void tried(HttpServletRequest request, BasicLogin login, boolean accepted) {
+    String user = login.name();
+    if (user.isEmpty()) {
+      return;
+    }
+    if (accepted) {
+      pace.accepted(address(request), user);
+    } else {
+      pace.refused(address(request), user);
+      refused.increment();
+      tell(user, request.getRemoteAddr());
+    }
+  }
+
+  private synchronized void tell(String user, String from) {
+    long now = time.nanos();
+    if (now - loggedAtNanos < LOG_EVERY_NANOS) {
+      notLogged++;
+      return;
+    }
+    log.warn(
+        "Log-in at the REST API refused: user '{}' from {} is unknown or has another secret{}",
+        ForeignText.inOneLine(user.substring(0, Math.min(user.length(), 64))),
+        from,
+        notLogged == 0 ? "" : "; " + notLogged + " more since the last such line");
+    loggedAtNanos = now;
+    notLogged = 0;
+  }
+
+  private static InetAddress address(HttpServletRequest request) {
+    return InetAddress.ofLiteral(request.getRemoteAddr());
+  }
+}

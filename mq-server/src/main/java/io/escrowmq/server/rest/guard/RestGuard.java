@@ -1,0 +1,104 @@
+package io.escrowmq.server.rest.guard;
+
+import io.escrowmq.node.RunningServer;
+import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.Doors;
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.settings.EscrowSettings;
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.security.Need;
+import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.protocol.security.Resource;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.Set;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.HttpStatus;
+import org.springframework.stereotype.Component;
+import org.springframework.web.filter.OncePerRequestFilter;
+
+/**
+ * Asks who uses the REST API where the broker asks its clients: the same users, by {@link
+ * RestLogin}. What a user may do there is asked by {@link OperatorGate} and {@link Doors}; metrics
+ * are for whoever may look at the cluster; health, without its details, is for everybody.
+ */
+@Component
+@Order(Ordered.HIGHEST_PRECEDENCE + 10)
+final class RestGuard extends OncePerRequestFilter {
+
+  private static final Set<Action> LOOK = Set.of(Action.GET, Action.LIST);
+
+  private final NodeLifecycle lifecycle;
+  private final ActuatorPaths actuator;
+  private final RestLogin login;
+  private final boolean enforced;
+
+  RestGuard(
+      NodeLifecycle lifecycle, EscrowSettings settings, ActuatorPaths actuator, RestLogin login) {
+    this.lifecycle = lifecycle;
+    this.actuator = actuator;
+    this.login = login;
+    this.enforced = settings.security().enabled();
+  }
+
+  @Override
+  protected void doFilterInternal(
+      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+      throws ServletException, IOException {
+    String path = actuator.usual(request);
+    if (!enforced || ActuatorPaths.isIn(ActuatorPaths.USUAL_HEALTH, path)) {
+      chain.doFilter(request, response);
+      return;
+    }
+    HttpServletRequest known;
+    try {
+      known = known(request, response, path);
+    } catch (ApiException e) {
+      e.write(response);
+      return;
+    }
+    chain.doFilter(known, response);
+  }
+
+  private HttpServletRequest known(
+      HttpServletRequest request, HttpServletResponse response, String path) {
+    RunningServer running = lifecycle.node().orElse(null);
+    if (running == null) {
+      throw new ApiException(
+          HttpStatus.SERVICE_UNAVAILABLE,
+          "NOT_SERVING",
+          "The server is not ready, and cannot know you yet",
+          "Ask again when it is.");
+    }
+    if (path.equals(SessionController.PATH) && request.getMethod().equals("POST")) {
+      return request; // the log-in itself
+    }
+    HttpServletRequest known = login.known(request, response, running.door().authority());
+    if (ActuatorPaths.isIn(ActuatorPaths.USUAL, path)) {
+      requireToLook(known, running);
+    }
+    return known;
+  }
+
+  private static void requireToLook(HttpServletRequest request, RunningServer running) {
+    Need look = new Need(Resource.cluster(running.settings().broker().cluster()), LOOK);
+    Optional<String> refusal =
+        request.getAttribute(RestCaller.PRINCIPAL) instanceof Principal user
+            ? user.refusal(look, InetAddress.ofLiteral(request.getRemoteAddr()))
+            : Optional.empty();
+    if (refusal.isPresent()) {
+      throw new ApiException(
+          HttpStatus.FORBIDDEN,
+          "NO_PERMISSION",
+          refusal.get(),
+          "Give the user the role LOOK: mq user set NAME --roles look.");
+    }
+  }
+}
