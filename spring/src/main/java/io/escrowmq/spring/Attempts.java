@@ -2,6 +2,9 @@ package io.escrowmq.spring;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageExt;
 
 /**
  * How often a message is delivered on which a listener fails.
@@ -9,8 +12,13 @@ import java.util.List;
  * @param most the first delivery included; {@link #ENDLESS} if there is no end
  * @param pauses between them, the last one for all later ones; empty for the usual ones
  * @param notRetried failures after which there is no other delivery
+ * @param ofDeadLetters whether messages come with the attempts of another listener counted
  */
-record Attempts(int most, List<Duration> pauses, List<Class<? extends Throwable>> notRetried) {
+record Attempts(
+    int most,
+    List<Duration> pauses,
+    List<Class<? extends Throwable>> notRetried,
+    boolean ofDeadLetters) {
 
   static final int ENDLESS = Integer.MAX_VALUE;
 
@@ -29,6 +37,50 @@ record Attempts(int most, List<Duration> pauses, List<Class<? extends Throwable>
   private static final List<Integer> SECONDS_BY_LEVEL =
       List.of(
           1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200);
+
+  /** The usual pauses begin with that of 10 s. */
+  private static final int FIRST_USUAL = 2;
+
+  /** The attempts after which the server made a copy: {@code number:time}, with blanks between. */
+  private static final String HISTORY = "EMQ_FAILED_ATTEMPTS";
+
+  Attempts(int most, List<Duration> pauses, List<Class<? extends Throwable>> notRetried) {
+    this(most, pauses, notRetried, false);
+  }
+
+  /** With the usual pauses, which the server would choose by the count of both listeners. */
+  static Attempts forDeadLetters(int most) {
+    List<Duration> usual =
+        SECONDS_BY_LEVEL.stream().skip(FIRST_USUAL).map(Duration::ofSeconds).toList();
+    return new Attempts(most, usual, List.of(), true);
+  }
+
+  /** After so many further deliveries the server gives a message up by itself. */
+  int mostRepeats() {
+    return most == ENDLESS || ofDeadLetters ? ENDLESS : most - 1;
+  }
+
+  /** Which attempt of this listener a delivery is; the first one is 1. */
+  int number(MessageExt message) {
+    return 1 + (ofDeadLetters ? failuresSinceDeath(message) : message.getReconsumeTimes());
+  }
+
+  /**
+   * The attempt at which a message died is missing in its history: those behind the gap came later.
+   * If a server keeps no history, all attempts count, so that they end.
+   */
+  private static int failuresSinceDeath(MessageExt letter) {
+    if (!letter.getTopic().equals(letter.getProperty(MessageConst.PROPERTY_RETRY_TOPIC))) {
+      return 0;
+    }
+    String history = " " + Objects.requireNonNullElse(letter.getProperty(HISTORY), "");
+    int all = letter.getReconsumeTimes();
+    int since = 0;
+    while (history.contains(" " + (all - since) + ":")) {
+      since++;
+    }
+    return since == 0 ? all : since;
+  }
 
   /** For a log: which attempt of how many. */
   String describe(int attempt) {

@@ -152,6 +152,7 @@ public final class BusinessDatabase {
     }
     try {
       run(scriptForProduct.apply(product));
+      log.info("Created the table {}", table);
     } catch (SQLException e) {
       // Another instance, or another application with this database, may have started just now.
       if (!hasTable(table)) {
@@ -172,7 +173,6 @@ public final class BusinessDatabase {
         connection.commit();
       }
     }
-    log.info("Created: {}", script.lines().findFirst().orElse(script));
   }
 
   private boolean answers(String sql) throws SQLException {

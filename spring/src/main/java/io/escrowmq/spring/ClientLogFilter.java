@@ -55,7 +55,7 @@ public final class ClientLogFilter extends TurboFilter {
     Throwable cause = cause(present, failure);
     if (saysThatATopicIsAbsent(text, cause)) {
       own.atDebug().setCause(failure).log(text, present);
-    } else if (cause instanceof RemotingException && !own.isDebugEnabled()) {
+    } else if (cause != null && saysThatNoServerAnswers(cause) && !own.isDebugEnabled()) {
       // It comes again for each queue every few seconds while no server answers.
       String line = MessageFormatter.basicArrayFormat(text, present);
       own.atLevel(same).log("{}: {}", line, cause.getMessage());
@@ -63,6 +63,13 @@ public final class ClientLogFilter extends TurboFilter {
       own.atLevel(same).setCause(failure).log(text, present);
     }
     return FilterReply.DENY;
+  }
+
+  /** When it asks where a topic is, the client wraps the failure. */
+  private static boolean saysThatNoServerAnswers(Throwable failure) {
+    return failure instanceof RemotingException
+        || (failure instanceof IllegalStateException
+            && failure.getCause() instanceof RemotingException);
   }
 
   /** The client often names it as the last value. */

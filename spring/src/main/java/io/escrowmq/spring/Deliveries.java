@@ -38,14 +38,12 @@ record Deliveries(
       List<ListenerInterceptor> interceptors,
       ListenerErrorHandler errors) {}
 
-  /** A message that is not done, and what is to become of it. */
-  record Undone(MessageExt message, NextStep step) {
-
-    /** The delivery that failed; the first one is 1. */
-    int attempt() {
-      return message.getReconsumeTimes() + 1;
-    }
-  }
+  /**
+   * A message that is not done, and what is to become of it.
+   *
+   * @param attempt the delivery that failed; the first one is 1
+   */
+  record Undone(MessageExt message, int attempt, NextStep step) {}
 
   /** Works on messages; returns those that are not done. */
   List<Undone> work(List<MessageExt> messages) {
@@ -96,19 +94,20 @@ record Deliveries(
 
   private List<Undone> failed(MessageExt message, Exception failure) {
     Attempts attempts = subscription.attempts();
-    int attempt = message.getReconsumeTimes() + 1;
+    int attempt = attempts.number(message);
     NextStep wanted = decide(message, attempt, failure);
     NextStep step =
         Answers.tellsFailure(surroundings.template(), message, failure) ? NextStep.DONE : wanted;
     log.warn(
-        "{} failed on message {} of topic {}, attempt {}: {}",
+        "{} failed on message {} of topic {}{}, attempt {}: {}",
         method,
         message.getMsgId(),
         message.getTopic(),
+        message.getKeys() == null ? "" : " with the keys " + message.getKeys(),
         attempts.describe(attempt),
         subscription.manner().broadcast() ? "NOT DELIVERED AGAIN" : step,
         failure);
-    return step == NextStep.DONE ? List.of() : List.of(new Undone(message, step));
+    return step == NextStep.DONE ? List.of() : List.of(new Undone(message, attempt, step));
   }
 
   private NextStep decide(MessageExt message, int attempt, Exception failure) {

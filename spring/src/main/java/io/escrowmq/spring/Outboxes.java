@@ -55,15 +55,16 @@ public final class Outboxes {
     boolean enqueue =
         mode == TransactionMode.ENQUEUE || (mode == TransactionMode.AUTO && database.canEnqueue());
     if (enqueue) {
-      log.info("Messages within transactions: enqueued in the same commit by escrowmq_send");
+      log.info("Messages within transactions: enqueue (rows in the same commit)");
       return new EnqueuePath(database, database.intake());
     }
     if (!database.hasTable("escrow_tx")) {
       throw new IllegalStateException(
           "no message can belong to a transaction: the database has neither the function"
-              + " escrowmq_send nor the table escrow_tx. Create one of them, see docs/spring.md");
+              + " escrowmq_send nor the table escrow_tx. Create one of them (docs/spring.md, Tables),"
+              + " or set escrowmq.client.create-tables=always");
     }
-    log.info("Messages within transactions: held by the server until the commit");
+    log.info("Messages within transactions: half (held by the server until the commit)");
     return new HalfPath(address, settings, database);
   }
 }

@@ -58,8 +58,7 @@ record Receiver(
     consumer.setPullBatchSize(Math.max(USUAL_PULL, manner.batch()));
     consumer.setConsumeThreadMin(manner.concurrency());
     consumer.setConsumeThreadMax(manner.concurrency());
-    int most = subscription.attempts().most();
-    consumer.setMaxReconsumeTimes(most == Attempts.ENDLESS ? most : most - 1);
+    consumer.setMaxReconsumeTimes(subscription.attempts().mostRepeats());
     consumer.setAwaitTerminationMillisWhenShutdown(DRAIN_MS);
     Optional<MemoryOffsets> offsets =
         manner.broadcast() ? Optional.of(new MemoryOffsets()) : Optional.empty();

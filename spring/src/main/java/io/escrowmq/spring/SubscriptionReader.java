@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
@@ -25,6 +26,9 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
   private static final String DEAD_LETTERS = "%DLQ%";
   private static final String DEAD_LETTERS_GROUP = "-dead-letters";
 
+  /** What the official client and every server take as the name of a topic or a group. */
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|%-]+");
+
   /** The listener's subscription. */
   Subscription of(EscrowListener listener, Method method) {
     List<String> topics = words(listener.topic());
@@ -36,6 +40,8 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
         group.isEmpty(),
         "group of " + method + " is empty",
         "Name one that no other listener has, and keep it: by it the server knows what was received.");
+    topics.forEach(topic -> checkName("The topic of " + method, topic));
+    checkName("The group of " + method, group);
     Subscription.Manner manner =
         new Subscription.Manner(
             listener.ordered(),
@@ -68,13 +74,22 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
         group.isEmpty(),
         "A method with @EscrowDeadLetters does not say whose they are",
         "Name the listener's group: of = \"billing\".");
+    checkName("The group of a method with @EscrowDeadLetters", group);
     return new Subscription(
         List.of(DEAD_LETTERS + group),
         group + DEAD_LETTERS_GROUP,
         MessageSelector.byTag("*"),
         new Subscription.Manner(false, false, 1, 1),
-        new Attempts(USUAL_ATTEMPTS, List.of(), List.of()),
+        Attempts.forDeadLetters(USUAL_ATTEMPTS),
         defaults.autoStartup());
+  }
+
+  /** A listener would wait for ever for a topic that nobody can send to. */
+  private static void checkName(String what, String name) {
+    refuse(
+        !NAME.matcher(name).matches(),
+        what + " is '" + name + "', which no server takes as a name",
+        "Use letters from A to Z, digits, - and _, and no dots: payments-done.");
   }
 
   private MessageSelector selector(EscrowListener listener, Method method) {

@@ -69,6 +69,17 @@ class ClientLogFilterTest {
   }
 
   @Test
+  void soItDoesIfTheClientWrapsTheFailure() {
+    warn("no route", new IllegalStateException(new RemotingConnectException("127.0.0.1:1")));
+    assertThat(written.list)
+        .singleElement()
+        .matches(it -> it.getThrowableProxy() == null)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .asString()
+        .endsWith("connect to 127.0.0.1:1 failed");
+  }
+
+  @Test
   void otherFailuresKeepTheirTrace() {
     warn("refused", new MQClientException(16, "no permission"));
     warn("broken", new IllegalStateException("a bug"));

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,34 @@ class ListenerRulesTest {
 
   @EscrowListener(topic = "t", group = " ")
   void nameless(String text) {}
+
+  @EscrowListener(topic = "t, payments.done", group = "g")
+  void dottedTopic(String text) {}
+
+  @EscrowListener(topic = "t", group = "payments.done")
+  void dottedGroup(String text) {}
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dottedTopic", "dottedGroup"})
+  void namesThatNoServerTakesAreRefused(String method) {
+    assertThatThrownBy(() -> attempts(method, ListenerDefaults.NONE))
+        .isInstanceOf(SetupException.class)
+        .hasMessageContainingAll(method, "'payments.done'", "no dots");
+  }
+
+  @Test
+  void theAttemptsAtADeadLetterEndAlsoIfTheServerKeepsNoHistory() {
+    Attempts attempts = Attempts.forDeadLetters(16);
+    MessageExt letter = new MessageExt();
+    letter.setTopic("%DLQ%g");
+    letter.setReconsumeTimes(16);
+    MessageAccessor.putProperty(letter, "RETRY_TOPIC", "t");
+    assertThat(attempts.number(letter)).isEqualTo(1);
+
+    letter.setReconsumeTimes(17);
+    MessageAccessor.putProperty(letter, "RETRY_TOPIC", "%DLQ%g");
+    assertThat(attempts.number(letter)).isEqualTo(18);
+  }
 
   @EscrowDeadLetters(of = "")
   void returned(String text) {}
