@@ -35,6 +35,11 @@ final class ChosenPath implements CommitPath {
     return needed().givesIds();
   }
 
+  @Override
+  public String holdForId(MessageDraft message) {
+    return needed().holdForId(message);
+  }
+
   private CommitPath needed() {
     try {
       return chosen();

@@ -18,6 +18,15 @@ interface CommitPath extends AutoCloseable {
     return false;
   }
 
+  /**
+   * As {@link #hold}, where {@link #givesIds}: nothing is left to do after the transaction then.
+   *
+   * @return the id of the message
+   */
+  default String holdForId(MessageDraft message) {
+    throw new IllegalStateException("messages come with their ids here");
+  }
+
   /** Connects if transactions of this application may be open that nobody else answers for. */
   default void resume() {}
 
@@ -53,11 +62,6 @@ interface CommitPath extends AutoCloseable {
           parts.forEach(Held::rolledBack);
         }
       };
-    }
-
-    /** The id of the last message, where {@link CommitPath#givesIds}. */
-    default String lastId() {
-      throw new IllegalStateException("these messages came with their ids, or have none yet");
     }
 
     /** The transaction committed. */

@@ -22,23 +22,21 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) imple
       "select escrowmq_send(?, ?, message_keys => ?, tags => ?, properties => jsonb_object(?, ?),"
           + " ordering_key => ?, deliver_at => ?)";
 
+  /** The rows share the fate of the transaction: nothing is left to do after it. */
   @Override
   public Held hold(List<MessageDraft> messages) {
-    try {
-      return database.inTransaction(connection -> {
-        String id = "";
-        for (MessageDraft message : messages) {
-          id =
-              table.isPresent() && IntakeTable.takes(message)
-                  ? table.get().add(connection, message)
-                  : send(connection, message);
-        }
-        return new Enqueued(id);
-      });
-    } catch (SQLException e) {
-      throw new SendFailedException(
-          messages.size() + " messages were not accepted by escrowmq_send: " + e.getMessage(), e);
-    }
+    return write(
+        messages.size(),
+        connection -> {
+          for (MessageDraft message : messages) {
+            if (isDirect(message)) {
+              table.orElseThrow().add(connection, message);
+            } else {
+              send(connection, message);
+            }
+          }
+          return Held.NOTHING;
+        });
   }
 
   @Override
@@ -46,13 +44,27 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) imple
     return true;
   }
 
-  /** Rows that share the fate of the transaction: nothing is left to do after it. */
-  private record Enqueued(String lastId) implements Held {
-    @Override
-    public void committed() {}
+  @Override
+  public String holdForId(MessageDraft message) {
+    return write(
+        1,
+        connection ->
+            isDirect(message)
+                ? table.orElseThrow().addForId(connection, message)
+                : send(connection, message));
+  }
 
-    @Override
-    public void rolledBack() {}
+  private boolean isDirect(MessageDraft message) {
+    return table.isPresent() && IntakeTable.takes(message);
+  }
+
+  private <T> T write(int messages, BusinessDatabase.OnConnection<T> writing) {
+    try {
+      return database.inTransaction(writing);
+    } catch (SQLException e) {
+      throw new SendFailedException(
+          messages + " messages were not accepted by escrowmq_send: " + e.getMessage(), e);
+    }
   }
 
   /** By the function, which says what is wrong with a message. */

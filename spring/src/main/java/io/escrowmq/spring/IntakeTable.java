@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bare writes topic and body, with which rights on other columns are not needed
  * @param whole writes everything but a time of delivery
+ * @param returning makes either of them tell the id
  * @param call wakes a server that sleeps
  * @param calledNanos when somebody looked last whether one does
  */
-record IntakeTable(String bare, String whole, String call, AtomicLong calledNanos) {
+record IntakeTable(
+    String bare, String whole, String returning, String call, AtomicLong calledNanos) {
 
   /**
    * Functions of another version may do more than write a row, and so may those that somebody
@@ -33,19 +35,6 @@ record IntakeTable(String bare, String whole, String call, AtomicLong calledNano
           + " where p.oid = to_regprocedure('escrowmq_send(text, bytea, text, text, jsonb, text,"
           + " timestamptz)') and not p.prosecdef and obj_description(p.oid, 'pg_proc') = 'EscrowMQ"
           + " intake, functions 2'";
-
-  /** The message's unique key. */
-  private static final String RETURNING =
-      " returning %1$s.escrow_intake_source() || upper(to_hex((enqueued_at_ms << 20) | (id &"
-          + " 1048575)))";
-
-  private static final String BARE =
-      "insert into %1$s.escrow_intake (topic, body) values (?, ?)" + RETURNING;
-
-  private static final String WHOLE =
-      "insert into %1$s.escrow_intake (topic, body, message_keys, tags, ordering_key, properties)"
-          + " values (?, ?, ?, ?, ?, jsonb_object(?, ?))"
-          + RETURNING;
 
   /** A server that was awake stays so for longer after a message. */
   private static final long AWAKE_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -72,8 +61,13 @@ record IntakeTable(String bare, String whole, String call, AtomicLong calledNano
 
   private static IntakeTable in(String schema) {
     return new IntakeTable(
-        BARE.formatted(schema),
-        WHOLE.formatted(schema),
+        "insert into %s.escrow_intake (topic, body) values (?, ?)".formatted(schema),
+        ("insert into %s.escrow_intake (topic, body, message_keys, tags, ordering_key, properties)"
+                + " values (?, ?, ?, ?, ?, jsonb_object(?, ?))")
+            .formatted(schema),
+        (" returning %s.escrow_intake_source() || upper(to_hex((enqueued_at_ms << 20) | (id &"
+                + " 1048575)))")
+            .formatted(schema),
         // Has a row if a server slept. A transaction that has called cannot be prepared (XA).
         ("select pg_notify('escrowmq_intake', '') where exists (select 1 from"
                 + " %s.escrow_intake_mover m where m.asleep) and"
@@ -87,7 +81,18 @@ record IntakeTable(String bare, String whole, String call, AtomicLong calledNano
     return message.deliverAt() == null
         && message.body().remaining() <= MOST_BODY
         && TOPIC.matcher(message.topic()).matches()
-        && !"".equals(message.orderingKey())
+        && (isBare(message) || hasPlainTexts(message));
+  }
+
+  private static boolean isBare(MessageDraft message) {
+    return message.tag() == null
+        && message.orderingKey() == null
+        && message.keys().isEmpty()
+        && message.headers().isEmpty();
+  }
+
+  private static boolean hasPlainTexts(MessageDraft message) {
+    return !"".equals(message.orderingKey())
         && message.headers().size() <= MOST_HEADERS
         && message.headers().keySet().stream().noneMatch(name -> SPECIAL.matcher(name).matches())
         && Stream.of(
@@ -99,28 +104,40 @@ record IntakeTable(String bare, String whole, String call, AtomicLong calledNano
             .allMatch(text -> text.length() <= MOST_TEXT && text.chars().allMatch(c -> c >= ' '));
   }
 
-  /** Writes a row, and says by which id the message is known. */
-  String add(Connection connection, MessageDraft message) throws SQLException {
-    boolean isBare =
-        message.tag() == null
-            && message.orderingKey() == null
-            && message.keys().isEmpty()
-            && message.headers().isEmpty();
-    try (PreparedStatement statement = connection.prepareStatement(isBare ? bare : whole)) {
-      statement.setString(1, message.topic());
-      statement.setBytes(2, message.bytes());
-      if (!isBare) {
-        statement.setString(3, keys(message));
-        statement.setString(4, message.tag());
-        statement.setString(5, message.orderingKey());
-        EnqueuePath.setHeaders(statement, 6, message.headers());
-      }
+  /** Writes a row. */
+  void add(Connection connection, MessageDraft message) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(insert(message))) {
+      bind(statement, message);
+      statement.executeUpdate();
+    }
+    callIfNeeded(connection);
+  }
+
+  /** The same, and says by which id the message is known, which takes the database its time. */
+  String addForId(Connection connection, MessageDraft message) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(insert(message) + returning)) {
+      bind(statement, message);
       try (ResultSet row = statement.executeQuery()) {
         row.next();
         String id = row.getString(1);
         callIfNeeded(connection);
         return id;
       }
+    }
+  }
+
+  private String insert(MessageDraft message) {
+    return isBare(message) ? bare : whole;
+  }
+
+  private static void bind(PreparedStatement statement, MessageDraft message) throws SQLException {
+    statement.setString(1, message.topic());
+    statement.setBytes(2, message.bytes());
+    if (!isBare(message)) {
+      statement.setString(3, keys(message));
+      statement.setString(4, message.tag());
+      statement.setString(5, message.orderingKey());
+      EnqueuePath.setHeaders(statement, 6, message.headers());
     }
   }
 

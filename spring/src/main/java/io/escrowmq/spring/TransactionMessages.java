@@ -68,9 +68,10 @@ final class TransactionMessages implements TransactionSynchronization {
   String addWithId(MessageDraft message) {
     boolean open = transaction.map(it -> !it.isOver()).orElse(!completing);
     if (open && path.givesIds()) {
-      add(message);
       hold();
-      return held.get(held.size() - 1).lastId();
+      messages.add(message);
+      heldMessages = messages.size();
+      return path.holdForId(message);
     }
     String id = MessageDraft.newId();
     add(message.withId(id));

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,21 +76,23 @@ class IntakeTableTest {
     }
   }
 
-  /** The row, which is then gone again. */
-  private static Map<String, Object> written(
+  /** A row whose id nobody asks for and one whose id is told, which are then gone again. */
+  private static List<Map<String, Object>> written(
       TransactionTemplate transaction, JdbcTemplate sql, EnqueuePath path, MessageDraft message) {
-    Map<String, Object> row = new HashMap<>();
+    List<Map<String, Object>> rows = new ArrayList<>();
     transaction.executeWithoutResult(status -> {
       status.setRollbackOnly();
-      String id = path.hold(List.of(message)).lastId();
-      row.putAll(
-          sql.queryForMap(
+      path.hold(List.of(message));
+      String id = path.holdForId(message);
+      rows.addAll(
+          sql.queryForList(
               "select topic, body::text, message_keys, tags, properties::text, ordering_key,"
                   + " deliver_at_ms, escrow_intake_source() || upper(to_hex((enqueued_at_ms << 20)"
-                  + " | (id & 1048575))) = ? as known from escrow_intake",
+                  + " | (id & 1048575))) = ? as known from escrow_intake order by id",
               id));
     });
-    return row;
+    assertThat(rows).extracting(row -> row.get("known")).containsExactly(false, true);
+    return rows;
   }
 
   private static MessageDraft draft(Random random) {
