@@ -1,5 +1,8 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.engines.RawVendor;
+import io.escrowmq.benchmarks.harness.ClientLoad;
+import io.escrowmq.benchmarks.harness.Measurement;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;

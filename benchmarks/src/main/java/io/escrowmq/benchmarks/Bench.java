@@ -1,5 +1,11 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.engines.CommitLogBenchmark;
+import io.escrowmq.benchmarks.engines.JdbcBenchmark;
+import io.escrowmq.benchmarks.engines.JdbcSoak;
+import io.escrowmq.benchmarks.engines.RocksDbBenchmark;
+import io.escrowmq.benchmarks.growth.GrowthBenchmark;
+import io.escrowmq.benchmarks.harness.Setup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

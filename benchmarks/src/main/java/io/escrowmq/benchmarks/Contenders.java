@@ -1,5 +1,9 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Stores;
+import io.escrowmq.benchmarks.harness.Target;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Target;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

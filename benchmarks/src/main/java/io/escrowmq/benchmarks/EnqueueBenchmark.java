@@ -1,5 +1,7 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Turns;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;

@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.OfficialProducers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;

@@ -1,5 +1,10 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.ClientLoad;
+import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Turns;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,5 +1,11 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.ProcessMemory;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Target;
+import io.escrowmq.benchmarks.harness.Turns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -18,6 +18,8 @@ import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.Subscription;
 import apache.rocketmq.v2.SubscriptionEntry;
 import apache.rocketmq.v2.TelemetryCommand;
+import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.Target;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

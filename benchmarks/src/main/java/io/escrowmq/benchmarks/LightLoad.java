@@ -1,5 +1,9 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.ClientLoad;
+import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.Target;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,6 +1,11 @@
 package io.escrowmq.benchmarks;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.benchmarks.harness.ClientLoad;
+import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Turns;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.BusinessDatabase;

@@ -2,6 +2,7 @@ package io.escrowmq.benchmarks;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.escrowmq.benchmarks.harness.OfficialProducers;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

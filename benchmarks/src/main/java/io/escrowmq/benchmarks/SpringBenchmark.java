@@ -1,6 +1,10 @@
 package io.escrowmq.benchmarks;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Turns;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowTemplate;

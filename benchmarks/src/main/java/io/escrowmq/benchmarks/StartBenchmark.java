@@ -1,5 +1,8 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.Setup;
 import io.escrowmq.server.process.ServerProcess;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,5 +1,11 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.ClientLoad;
+import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Target;
+import io.escrowmq.benchmarks.harness.Turns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

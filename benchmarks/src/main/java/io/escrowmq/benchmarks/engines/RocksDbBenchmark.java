@@ -1,0 +1,108 @@
+package io.escrowmq.benchmarks.engines;
+
+import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Stores;
+import io.escrowmq.benchmarks.harness.Turns;
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.HdrHistogram.Histogram;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * The RocksDB engine without network or broker, as a ratio to a bare loop over the same library in
+ * the same run: the same rows (a message, and an index entry if it has a unique id), batches of
+ * 512, the same durability, in turns of half a second so that both see the same machine.
+ */
+public record RocksDbBenchmark(Setup setup) {
+
+  private static final int BATCH = 512;
+  private static final int WINDOW = 4096;
+  private static final int WARM_UP_TURNS = 4;
+  private static final byte[] NOTHING = new byte[0];
+  private static final Duration TURN = Duration.ofMillis(500);
+  private static final ReadLimits PAGE = new ReadLimits(512, 1 << 20);
+
+  public void run() throws Exception {
+    RocksDB.loadLibrary();
+    setup.print(
+        "%nengine rocksdb, RocksDB %s%n%d queues, bodies of %d bytes, turns of %d ms%n",
+        RocksDB.rocksdbVersion(), Stores.QUEUES, Stores.BODY_BYTES, TURN.toMillis());
+    for (Durability durability : new Durability[] {Durability.DURABLE, Durability.WRITTEN}) {
+      compare(durability, "");
+      compare(durability, Stores.UNIQUE_ID);
+    }
+  }
+
+  private void compare(Durability durability, String properties) throws Exception {
+    Message[] messages = Stores.messages("load", properties);
+    Turns bare = new Turns();
+    Turns engine = new Turns();
+    Path bareStore = Stores.fresh(setup.directory().resolve("bare"));
+    Files.createDirectories(bareStore);
+    Path store = Stores.fresh(setup.directory().resolve("rocksdb"));
+    try (Options options = new Options().setCreateIfMissing(true);
+        RocksDB rocks = RocksDB.open(options, bareStore.toString());
+        WriteOptions writing = new WriteOptions().setSync(durability == Durability.DURABLE);
+        Storage storage = Stores.open("rocksdb", store, durability, Map.of())) {
+      for (int turn = -WARM_UP_TURNS; turn < setup.length().dividedBy(TURN); turn++) {
+        bare.add(turn, bare(rocks, writing, messages, !properties.isEmpty()));
+        engine.add(turn, Stores.append(storage, messages, WINDOW, 0, TURN));
+      }
+      String what =
+          durability.name().toLowerCase(Locale.ROOT) + (properties.isEmpty() ? "" : ", unique id");
+      setup.print("raw batch of %d, %-18s %s%n", BATCH, what, bare.sum());
+      setup.print("append, %-26s %s%n", what, engine.beside(bare, "raw"));
+      setup.print(
+          "read back, %d at a time        %s%n",
+          PAGE.maxMessages(),
+          Stores.read(storage, messages[0].queueId(), 0, PAGE, Duration.ofSeconds(10)));
+    }
+  }
+
+  /** A loop that only writes; latencies are per batch. */
+  private static Measurement bare(
+      RocksDB rocks, WriteOptions writing, Message[] messages, boolean indexed)
+      throws RocksDBException {
+    Histogram latency = new Histogram(3);
+    SplittableRandom hashes = new SplittableRandom(1);
+    long start = System.nanoTime();
+    long count = 0;
+    long bytes = 0;
+    while (System.nanoTime() - start < TURN.toNanos()) {
+      long begin = System.nanoTime();
+      try (WriteBatch batch = new WriteBatch()) {
+        for (int i = 0; i < BATCH; i++) {
+          Message message = messages[(int) (count % messages.length)];
+          byte[] value = new byte[message.size()];
+          message.bytes().get(value);
+          batch.put(
+              ByteBuffer.allocate(12).putInt(message.queue()).putLong(start + count++).array(),
+              value);
+          if (indexed) {
+            batch.put(
+                ByteBuffer.allocate(28).putLong(hashes.nextLong()).putLong(start + count).array(),
+                NOTHING);
+          }
+          bytes += value.length;
+        }
+        rocks.write(writing, batch);
+      }
+      latency.recordValue(System.nanoTime() - begin);
+    }
+    return new Measurement(count, bytes, System.nanoTime() - start, latency);
+  }
+}

@@ -1,0 +1,92 @@
+package io.escrowmq.benchmarks.growth;
+
+import static io.escrowmq.benchmarks.growth.GrowthServer.PATIENCE_MS;
+import static io.escrowmq.benchmarks.growth.GrowthServer.require;
+
+import java.util.List;
+import org.apache.rocketmq.client.consumer.PullResult;
+import org.apache.rocketmq.client.consumer.PullStatus;
+import org.apache.rocketmq.client.impl.CommunicationMode;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.common.sysflag.PullSysFlag;
+import org.apache.rocketmq.remoting.protocol.header.PullMessageRequestHeader;
+
+/** Messages that a group has not read. */
+final class BacklogGrowth extends Growing {
+
+  private static final String TOPIC = "growth-backlog";
+  private static final MessageQueue FIRST_QUEUE = new MessageQueue(TOPIC, "", 0);
+  private static final String GROUP = "growth-behind";
+  private static final int QUEUES = 8;
+  private static final int BODY_BYTES = 256;
+  private static final int PAGE = 1_024;
+  private static final int WARM_UP = 100_000;
+
+  private long firstSizeMs;
+
+  BacklogGrowth(GrowthServer server) {
+    super(server, "unread messages", 10_000);
+  }
+
+  @Override
+  void warmUp() throws Exception {
+    server.createTopic(TOPIC, QUEUES);
+    server.createTopic("growth-warm-up", QUEUES);
+    server.createGroup(GROUP, TOPIC, QUEUES);
+    server.send(0, WARM_UP, _ -> new Message("growth-warm-up", new byte[BODY_BYTES]));
+  }
+
+  @Override
+  void make(int from, int to) throws Exception {
+    server.send(from, to, _ -> new Message(TOPIC, new byte[BODY_BYTES]));
+    if (firstSizeMs == 0) {
+      firstSizeMs = System.currentTimeMillis();
+    }
+  }
+
+  @Override
+  List<Question> questions() {
+    return List.of(
+        Question.aboutAll("all of them read (client)", this::readAll),
+        Question.aboutOne(
+            "how many they are (REST)",
+            () -> server.get("/api/v1/groups/" + GROUP, "\"lag\":" + made())),
+        Question.aboutOne("the first of a queue (client)", () -> pull(0, 0, 1)),
+        Question.aboutOne(
+            "offset at a time (client)",
+            () -> api.searchOffset(broker, FIRST_QUEUE, firstSizeMs, PATIENCE_MS)));
+  }
+
+  private void readAll() throws Exception {
+    long read = 0;
+    for (int queue = 0; queue < QUEUES; queue++) {
+      long offset = 0;
+      PullResult page = pull(queue, 0, PAGE);
+      while (page.getPullStatus() == PullStatus.FOUND) {
+        offset = page.getNextBeginOffset();
+        page = pull(queue, offset, PAGE);
+      }
+      read += offset;
+    }
+    require(read == made(), read + " messages");
+  }
+
+  /** As the client's consumers ask, but the messages are left packed. */
+  private PullResult pull(int queue, long offset, int messages) throws Exception {
+    PullMessageRequestHeader question = new PullMessageRequestHeader();
+    question.setConsumerGroup(GROUP);
+    question.setTopic(TOPIC);
+    question.setQueueId(queue);
+    question.setQueueOffset(offset);
+    question.setMaxMsgNums(messages);
+    question.setMaxMsgBytes(Integer.MAX_VALUE);
+    question.setSysFlag(PullSysFlag.buildSysFlag(false, false, true, false));
+    question.setCommitOffset(0L);
+    question.setSuspendTimeoutMillis(0L);
+    question.setSubscription("*");
+    question.setSubVersion(0L);
+    question.setExpressionType("TAG");
+    return api.pullMessage(broker, question, PATIENCE_MS, CommunicationMode.SYNC, null);
+  }
+}

@@ -1,0 +1,56 @@
+package io.escrowmq.benchmarks.growth;
+
+import static io.escrowmq.benchmarks.growth.GrowthServer.PATIENCE_MS;
+import static io.escrowmq.benchmarks.growth.GrowthServer.require;
+
+import java.util.List;
+import org.apache.rocketmq.remoting.protocol.route.QueueData;
+
+/** Topics. */
+final class TopicGrowth extends Growing {
+
+  private static final int QUEUES = 8;
+  private static final int WARM_UP = 500;
+
+  TopicGrowth(GrowthServer server) {
+    super(server, "topics of " + QUEUES + " queues", 300);
+  }
+
+  @Override
+  void warmUp() throws Exception {
+    GrowthServer.inParallel(0, WARM_UP, number -> server.createTopic("warm-up-" + number, QUEUES));
+    GrowthServer.inParallel(
+        0, WARM_UP, number -> api.deleteTopicInBroker(broker, "warm-up-" + number, PATIENCE_MS));
+  }
+
+  @Override
+  void make(int from, int to) throws Exception {
+    GrowthServer.inParallel(from, to, number -> server.createTopic("growth-" + number, QUEUES));
+  }
+
+  @Override
+  List<Question> questions() {
+    return List.of(
+        Question.aboutAll(
+            "list of all (REST)", () -> server.get("/api/v1/topics", "\"growth-" + (made() - 1))),
+        Question.aboutAll(
+            "a page of 100 with messages and groups (REST)",
+            () -> server.get("/api/v1/topics?limit=100", "\"consumerGroups\"")),
+        Question.aboutAll(
+            "names of all (client)",
+            () -> {
+              int found = api.getTopicListFromNameServer(PATIENCE_MS).getTopicList().size();
+              require(found >= made(), found + " topics");
+            }),
+        Question.aboutOne(
+            "one, with its queues (REST)",
+            () -> server.get("/api/v1/topics/growth-7", "\"queue\":" + (QUEUES - 1))),
+        Question.aboutOne(
+            "route to one (client)",
+            () -> {
+              List<QueueData> brokers =
+                  api.getTopicRouteInfoFromNameServer("growth-7", PATIENCE_MS).getQueueDatas();
+              require(brokers.size() == 1, brokers.size() + " brokers");
+            }));
+  }
+}

@@ -1,0 +1,55 @@
+package io.escrowmq.benchmarks.harness;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What another JVM needs memory for.
+ *
+ * @param heapBytes in use, after a full collection
+ * @param privateBytes that no file backs, the whole heap included: what a process has of its own
+ */
+public record ProcessMemory(double heapBytes, double privateBytes) {
+
+  private static final Pattern LIVE_BYTES =
+      Pattern.compile("^Total\\s+\\d+\\s+(\\d+)", Pattern.MULTILINE);
+
+  private static final Pattern PRIVATE_KIB =
+      Pattern.compile("^RssAnon:\\s+(\\d+) kB", Pattern.MULTILINE);
+
+  /** Both, of a process on Linux. */
+  public static ProcessMemory of(long pid) throws IOException, InterruptedException {
+    double heap = liveHeapBytes(pid);
+    String status = Files.readString(Path.of("/proc", Long.toString(pid), "status"));
+    return new ProcessMemory(heap, number(PRIVATE_KIB, status) * 1024);
+  }
+
+  /** Bytes on the heap that are in use, after a full collection; blocks. */
+  public static double liveHeapBytes(long pid) throws IOException, InterruptedException {
+    Process jcmd =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                Long.toString(pid),
+                "GC.class_histogram")
+            .redirectErrorStream(true)
+            .start();
+    String answer = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    int status = jcmd.waitFor();
+    if (status != 0) {
+      throw new IOException("jcmd ended with " + status + ": " + answer);
+    }
+    return number(LIVE_BYTES, answer);
+  }
+
+  private static double number(Pattern pattern, String text) throws IOException {
+    Matcher found = pattern.matcher(text);
+    if (!found.find()) {
+      throw new IOException("no " + pattern + " in " + text);
+    }
+    return Double.parseDouble(found.group(1));
+  }
+}

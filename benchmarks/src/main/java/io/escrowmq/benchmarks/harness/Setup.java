@@ -1,0 +1,66 @@
+package io.escrowmq.benchmarks.harness;
+
+import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * What somebody wants to have measured, and where.
+ *
+ * @param directory where files are written
+ * @param length of each measurement
+ * @param options as they were given, without their dashes
+ * @param out where the figures go
+ */
+public record Setup(Path directory, Duration length, Map<String, String> options, PrintStream out) {
+
+  /** Prints figures, which look the same whatever language the machine speaks. */
+  public void print(String format, Object... arguments) {
+    out.printf(Locale.ROOT, format, arguments);
+  }
+
+  public static String format(String format, Object... arguments) {
+    return String.format(Locale.ROOT, format, arguments);
+  }
+
+  /** Says what the figures are measured on. */
+  public void describeMachine() throws IOException {
+    Files.createDirectories(directory);
+    print(
+        "machine: %d cores, %s %s, JDK %s, directory on %s%nJVM flags of every broker: %s%n",
+        Runtime.getRuntime().availableProcessors(),
+        System.getProperty("os.name"),
+        System.getProperty("os.version"),
+        Runtime.version(),
+        Files.getFileStore(directory).type(),
+        String.join(" ", ServerFlags.broker()));
+  }
+
+  public String option(String name, String usual) {
+    return options.getOrDefault(name, usual);
+  }
+
+  public int number(String name, int usual) {
+    return Integer.parseInt(option(name, Integer.toString(usual)));
+  }
+
+  /** A folder that nobody has used. */
+  public Path folder(String purpose) {
+    return directory.resolve(purpose + "-" + System.nanoTime());
+  }
+
+  public static Path serverJar() {
+    return Path.of(System.getProperty("escrowmq.server.jar"));
+  }
+
+  /** Starts a server of ours. */
+  public static ServerProcess server(Path data, List<String> flags, List<String> settings) {
+    return ServerProcess.start(serverJar(), data, flags, settings);
+  }
+}
