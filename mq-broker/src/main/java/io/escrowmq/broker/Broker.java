@@ -155,7 +155,10 @@ public final class Broker implements BrokerServices, AutoCloseable {
 
   /** The same for a table in another database. */
   public void moveFrom(String name, ForeignIntake table, IntakeTopics topics) {
-    intakes.add(name, new RelayedIntake(parts.core.storage(), table), topics);
+    intakes.add(
+        name,
+        new RelayedIntake(parts.core.storage(), table, parts.core.background().time()),
+        topics);
   }
 
   /** The name by which other databases know this broker's store. */

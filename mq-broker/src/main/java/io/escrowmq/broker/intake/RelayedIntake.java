@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.tx.Randomness;
@@ -40,13 +41,15 @@ public final class RelayedIntake implements StoreIntake {
 
   private final Storage storage;
   private final ForeignIntake foreign;
+  private final TimeSource time;
   private Bytes key = Bytes.EMPTY;
   private long version;
   private boolean certain;
 
-  public RelayedIntake(Storage storage, ForeignIntake foreign) {
+  public RelayedIntake(Storage storage, ForeignIntake foreign, TimeSource time) {
     this.storage = storage;
     this.foreign = foreign;
+    this.time = time;
   }
 
   /** The name by which databases know the store; drawn and kept when it is first asked for. */
@@ -75,10 +78,7 @@ public final class RelayedIntake implements StoreIntake {
 
   @Override
   public List<IntakeRow> read(int maxRows, long maxBytes) {
-    if (!certain) {
-      removeMoved();
-      certain = true;
-    }
+    removeMoved();
     return foreign.read(maxRows, maxBytes);
   }
 
@@ -91,11 +91,15 @@ public final class RelayedIntake implements StoreIntake {
     return storage.write(new WriteBatch(all, batch.durability()));
   }
 
-  /** Removes the rows of the last batch that the store has. */
+  /** Removes the rows of the last batch that the store has, unless that is done. */
   private void removeMoved() {
+    if (certain) {
+      return;
+    }
     Optional<TableRow> row = storage.tables().get(TABLE, key);
     version = row.map(TableRow::version).orElse(Mutation.Require.ABSENT);
     row.ifPresent(found -> foreign.remove(rows(found.value())));
+    certain = true;
   }
 
   private static Bytes value(MovedRows rows) {
@@ -120,9 +124,13 @@ public final class RelayedIntake implements StoreIntake {
     foreign.reject(row, reason);
   }
 
+  /** Removes the last batch's rows within the pause, so that the next look need not wait for it. */
   @Override
   public void await(Duration atMost, boolean idle) {
-    foreign.await(atMost, idle);
+    long beganNs = time.nanos();
+    removeMoved();
+    Duration left = atMost.minusNanos(time.nanos() - beganNs);
+    foreign.await(left.isNegative() ? Duration.ZERO : left, idle);
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.InMemoryStorageProvider;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.tx.Randomness;
 import java.nio.ByteBuffer;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RelayedIntakeTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
+  private static final Duration REMOVAL = Duration.ofMillis(3);
 
   @TempDir Path directory;
 
@@ -65,6 +67,19 @@ class RelayedIntakeTest {
     assertThat(move(second, List.of(3L))).isTrue();
     assertThat(started().read(10, 1000)).isEmpty();
     assertThat(texts()).containsExactly("1", "2", "3");
+  }
+
+  @Test
+  void movedRowsAreRemovedWithinThePauseBeforeTheNextLook() {
+    applications.enqueue(1L, 2L);
+    RelayedIntake relay = started();
+    assertThat(relay.read(1, 1000)).hasSize(1);
+    assertThat(move(relay, List.of(1L))).isTrue();
+
+    relay.await(Duration.ofMillis(20), false);
+
+    assertThat(applications.rows).containsOnlyKeys(2L);
+    assertThat(applications.paused).isEqualTo(Duration.ofMillis(20).minus(REMOVAL));
   }
 
   @Test
@@ -142,6 +157,9 @@ class RelayedIntakeTest {
       if (!ids.isEmpty() && random.nextInt(8) > 0) {
         boolean _ = move(relay, ids);
       }
+      if (random.nextBoolean()) {
+        relay.await(Duration.ZERO, false);
+      }
     } catch (StorageException.Unavailable e) {
       // As its database: it is looked at again.
       assertThat(applications.fails).isTrue();
@@ -155,7 +173,7 @@ class RelayedIntakeTest {
   }
 
   private RelayedIntake started() {
-    RelayedIntake relay = new RelayedIntake(storage, applications);
+    RelayedIntake relay = new RelayedIntake(storage, applications, applications.time);
     assertThat(relay.check()).isEqualTo(7);
     return relay;
   }
@@ -177,6 +195,8 @@ class RelayedIntakeTest {
   /** A database that sometimes does not answer. */
   private static final class Applications implements ForeignIntake {
     private final TreeMap<Long, Long> rows = new TreeMap<>();
+    private final ManualTimeSource time = new ManualTimeSource();
+    private Duration paused = Duration.ZERO;
     private long nowMs = 1;
     private boolean fails;
 
@@ -203,6 +223,7 @@ class RelayedIntakeTest {
     @Override
     public void remove(MovedRows moved) {
       answer();
+      time.advance(REMOVAL);
       rows.entrySet()
           .removeIf(
               row -> moved.ids().contains(row.getKey()) && row.getValue() <= moved.newestMs());
@@ -221,7 +242,9 @@ class RelayedIntakeTest {
     }
 
     @Override
-    public void await(Duration atMost, boolean idle) {}
+    public void await(Duration atMost, boolean idle) {
+      paused = paused.plus(atMost);
+    }
 
     @Override
     public IntakeFigures figures() {
