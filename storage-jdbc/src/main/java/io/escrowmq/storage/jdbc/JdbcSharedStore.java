@@ -9,12 +9,12 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.jdbc.database.Conflicts;
 import io.escrowmq.storage.jdbc.database.Connections;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.Readers;
 import io.escrowmq.storage.jdbc.database.Schema;
 import io.escrowmq.storage.jdbc.database.SchemaNames;
+import io.escrowmq.storage.jdbc.database.SerializationFailures;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.Shard;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
@@ -155,7 +155,7 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   /** Makes something, unless another server is just doing so. */
   private static void make(Sql sql, String statement, Object... values) throws SQLException {
     try {
-      int _ = Conflicts.repeated(() -> sql.update(statement, values));
+      int _ = SerializationFailures.repeated(() -> sql.update(statement, values));
     } catch (SQLException e) {
       if (!SqlFailure.isDuplicate(e)) {
         throw e;

@@ -26,16 +26,12 @@ final class PackageSizeTest {
   private static final Set<String> PROMISED =
       Set.of("io.escrowmq.spi.protocol", "io.escrowmq.spi.storage", "io.escrowmq.spring");
 
-  /** Too large, and to be divided: take out of here what has become small enough. */
-  private static final Set<String> UNDIVIDED = Set.of("io.escrowmq.benchmarks");
-
   @Test
   void packagesStaySmall() throws IOException {
     Map<String, Integer> files = filesByPackage(Path.of("..", ".."));
     assertThat(files).containsKey("io.escrowmq.spi.storage");
 
     files.keySet().removeAll(PROMISED);
-    files.keySet().removeAll(UNDIVIDED);
     files.values().removeIf(count -> count <= MOST_FILES);
 
     assertThat(files)

@@ -1,6 +1,5 @@
 package io.escrowmq.crash;
 
-import org.awaitility.core.ConditionFactory;
 import io.escrowmq.dev.mariadb.DevGalera;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * Two servers on different nodes of a Galera cluster: twice the node is killed by way of which a
@@ -107,7 +107,9 @@ final class GaleraFaults implements ClusterCampaign.Faults {
     galera.kill(node);
     goesOn.accept(what);
     // A node gives up if it finds no cluster in time; a service manager starts it again.
-    patiently().ignoreException(IllegalStateException.class).untilAsserted(() -> galera.restart(node));
+    patiently()
+        .ignoreException(IllegalStateException.class)
+        .untilAsserted(() -> galera.restart(node));
     return what;
   }
 
@@ -150,11 +152,16 @@ final class GaleraFaults implements ClusterCampaign.Faults {
 
   /** A query, which a node refuses while the cluster agrees on its members. */
   private List<String> read(int node, String sql) {
-    return patiently().ignoreExceptionsInstanceOf(SQLException.class).until(() -> query(node, sql), _ -> true);
+    return patiently()
+        .ignoreExceptionsInstanceOf(SQLException.class)
+        .until(() -> query(node, sql), _ -> true);
   }
 
   private static ConditionFactory patiently() {
-    return Awaitility.await().atMost(Duration.ofMinutes(10)).pollDelay(Duration.ZERO).pollInSameThread();
+    return Awaitility.await()
+        .atMost(Duration.ofMinutes(10))
+        .pollDelay(Duration.ZERO)
+        .pollInSameThread();
   }
 
   /** The first column of what a statement gives, as of now. */

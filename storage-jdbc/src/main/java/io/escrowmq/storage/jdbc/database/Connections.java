@@ -184,7 +184,7 @@ public final class Connections {
   private Dialect dialectOf(Connection connection) throws SQLException {
     Dialect known = dialect;
     if (known == null) {
-      known = Conflicts.repeated(() -> driver.dialect(connection, options));
+      known = SerializationFailures.repeated(() -> driver.dialect(connection, options));
       dialect = known;
     }
     return known;

@@ -88,7 +88,7 @@ record PlainDialect(Product.Kind product) implements Dialect {
   /** After a time-out, a commit may still be on its way between the nodes. */
   @Override
   public boolean isUndone(SQLException failedCommit) {
-    return SqlFailure.isConflict(failedCommit);
+    return SqlFailure.isSerializationFailure(failedCommit);
   }
 
   @Override
@@ -108,7 +108,8 @@ record PlainDialect(Product.Kind product) implements Dialect {
       // Reading the newest group moves the moment behind all that was acknowledged.
       String now = "select cluster_logical_timestamp(), max(group_no) from mq_group";
       BigDecimal moment =
-          Conflicts.repeated(() -> sql.first(now, row -> row.getBigDecimal(1))).orElseThrow();
+          SerializationFailures.repeated(() -> sql.first(now, row -> row.getBigDecimal(1)))
+              .orElseThrow();
       kind = "as of system time " + moment.toPlainString();
     }
     connection.setAutoCommit(false);

@@ -43,12 +43,12 @@ public final class Readers implements Reads, AutoCloseable {
     this.pool = new HikariDataSource(config);
   }
 
-  /** Runs a read on a connection of the pool, and again if it meets a conflict. */
+  /** Runs a read on a connection of the pool, and again if it meets a serialization failure. */
   @Override
   public <T> T read(Read<T> read) {
     checkOpen();
     try (Connection connection = pool.getConnection()) {
-      return Conflicts.repeated(() -> read.on(new Sql(connection)));
+      return SerializationFailures.repeated(() -> read.on(new Sql(connection)));
     } catch (SQLTransientConnectionException e) {
       return besideThePool(read, e);
     } catch (SQLException e) {
@@ -68,7 +68,7 @@ public final class Readers implements Reads, AutoCloseable {
       throw SqlFailure.unavailable("the database did not answer a read", why);
     }
     try (Connection connection = connections.openExisting("reader")) {
-      return Conflicts.repeated(() -> read.on(new Sql(connection)));
+      return SerializationFailures.repeated(() -> read.on(new Sql(connection)));
     } catch (SQLException e) {
       checkOpen();
       throw SqlFailure.unavailable("the database did not answer a read", e);

@@ -181,7 +181,7 @@ public final class Schema {
         if (SqlFailure.of(e) == SqlFailure.LOST) {
           throw e;
         }
-        if (run >= MOST_RUNS && !Conflicts.again(e, run)) {
+        if (run >= MOST_RUNS && !SerializationFailures.again(e, run)) {
           throw notCreated(e, grantOrScript() + " The script goes on where it broke off.");
         }
       }
@@ -252,7 +252,8 @@ public final class Schema {
   private int found(Connection connection) throws SQLException {
     try {
       String newest = "select max(version) from " + part.versions();
-      return Conflicts.repeated(() -> new Sql(connection).first(newest, row -> row.getInt(1)))
+      return SerializationFailures.repeated(
+              () -> new Sql(connection).first(newest, row -> row.getInt(1)))
           .orElse(NONE);
     } catch (SQLException e) {
       if (SqlFailure.isMissingTable(e)) {

@@ -31,7 +31,7 @@ public enum SqlFailure {
       Set.of("40001", "40P01", "55P03", "57014", "HYT00");
 
   /** Serialization failure, deadlock. */
-  private static final Set<String> CONFLICT_STATES = Set.of("40001", "40P01");
+  private static final Set<String> SERIALIZATION_STATES = Set.of("40001", "40P01");
 
   private static final Set<String> FULL_STATES = Set.of("53100");
 
@@ -87,12 +87,12 @@ public enum SqlFailure {
   }
 
   /** True if the transaction was rolled back because of another one, without a long wait. */
-  static boolean isConflict(SQLException failure) {
+  static boolean isSerializationFailure(SQLException failure) {
     if (of(failure) != RETRY) {
       return false;
     }
     for (Throwable cause : failure) {
-      if (cause instanceof SQLException one && CONFLICT_STATES.contains(state(one))) {
+      if (cause instanceof SQLException one && SERIALIZATION_STATES.contains(state(one))) {
         return true;
       }
     }

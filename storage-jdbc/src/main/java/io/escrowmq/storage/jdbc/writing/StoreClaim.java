@@ -1,7 +1,7 @@
 package io.escrowmq.storage.jdbc.writing;
 
-import io.escrowmq.storage.jdbc.database.Conflicts;
 import io.escrowmq.storage.jdbc.database.Connections;
+import io.escrowmq.storage.jdbc.database.SerializationFailures;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.StoreTakenOver;
 import io.escrowmq.storage.jdbc.writing.GroupLog.Newest;
@@ -108,7 +108,7 @@ public final class StoreClaim {
     Newest newest = first;
     for (int look = 0; look < SILENT_LOOKS && !isFree(newest); look++) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MS));
-      newest = Conflicts.repeated(groups::newest);
+      newest = SerializationFailures.repeated(groups::newest);
       if (newest.number() != first.number() && !isFree(newest)) {
         throw new StoreTakenOver("the store's owner is writing");
       }

@@ -2,7 +2,7 @@ package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.jdbc.database.Conflicts;
+import io.escrowmq.storage.jdbc.database.SerializationFailures;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.writing.WriterSession.Prepared;
 import java.sql.SQLException;
@@ -199,7 +199,7 @@ public final class Writer implements Runnable {
     }
     switch (kind) {
       case RETRY -> {
-        if (attempt < MOST_ATTEMPTS || Conflicts.again(failure, attempt)) {
+        if (attempt < MOST_ATTEMPTS || SerializationFailures.again(failure, attempt)) {
           write(group, attempt + 1);
         } else {
           fail(group, SqlFailure.notWritten(SqlFailure.firstLine(failure)));

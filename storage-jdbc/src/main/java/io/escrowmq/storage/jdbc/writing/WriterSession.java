@@ -4,8 +4,8 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.storage.jdbc.buckets.Buckets;
 import io.escrowmq.storage.jdbc.database.CommitDurability;
-import io.escrowmq.storage.jdbc.database.Conflicts;
 import io.escrowmq.storage.jdbc.database.Dialect;
+import io.escrowmq.storage.jdbc.database.SerializationFailures;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.Heads;
 import io.escrowmq.storage.jdbc.rows.QueueHead;
@@ -84,7 +84,7 @@ public final class WriterSession {
    * Connects, takes the store over unless another server has it, and reads its heads and counters.
    */
   public static WriterSession open(StoreClaim claim, OwnerCache cache) throws SQLException {
-    return Conflicts.repeated(() -> open(claim, cache.heads(), cache.buckets()));
+    return SerializationFailures.repeated(() -> open(claim, cache.heads(), cache.buckets()));
   }
 
   private static WriterSession open(StoreClaim claim, Heads heads, Buckets buckets)
@@ -273,9 +273,9 @@ public final class WriterSession {
         });
   }
 
-  /** Does work that ends its transaction itself, and again after each conflict. */
+  /** Does work that ends its transaction itself, and again after each serialization failure. */
   public boolean repeated(Job.Work work) throws SQLException {
-    return Conflicts.repeated(() -> {
+    return SerializationFailures.repeated(() -> {
       try {
         return work.run(this);
       } catch (SQLException e) {

@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.testkit.contract.EngineSuites;
 import io.escrowmq.spi.storage.testkit.contract.HoldContract;
 import io.escrowmq.spi.storage.testkit.contract.ModelContract;
 import io.escrowmq.spi.storage.testkit.contract.RetentionContract;
+import io.escrowmq.spi.storage.testkit.contract.SnapshotContract;
 import io.escrowmq.spi.storage.testkit.contract.TableContract;
 import io.escrowmq.storage.jdbc.database.Schema;
 import io.escrowmq.storage.jdbc.rows.Sql;
@@ -31,23 +32,29 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SerializationFailureTest extends EngineSuites {
 
-  /** Sequences count what happens, because they are not rolled back. */
-  private static final String CONFLICTS =
+  /**
+   * Sequences count what happens, because they are not rolled back. A deferrable transaction has
+   * waited at its start so as never to fail.
+   */
+  private static final String FAILURES =
       """
-      create schema conflicts;
-      set search_path to conflicts;
+      create schema failures;
+      set search_path to failures;
       create sequence reads; create sequence failed_reads;
       create sequence changes; create sequence failed_changes;
       create sequence commits; create sequence failed_commits;
       create function perhaps(kind text) returns boolean language plpgsql as $$ begin
-        if hashint8extended(nextval('conflicts.' || kind), ${seed}) % 10 = 0 then
-          perform nextval('conflicts.failed_' || kind);
+        if current_setting('transaction_deferrable') = 'on' then
+          return true;
+        end if;
+        if hashint8extended(nextval('failures.' || kind), ${seed}) % 10 = 0 then
+          perform nextval('failures.failed_' || kind);
           raise serialization_failure;
         end if;
         return true;
       end $$;
       create function fire() returns trigger language plpgsql as $$ begin
-        perform conflicts.perhaps(tg_argv[0]);
+        perform failures.perhaps(tg_argv[0]);
         return null;
       end $$;
       """;
@@ -58,15 +65,15 @@ class SerializationFailureTest extends EngineSuites {
       do $$ declare t text; begin
         for t in select tablename from pg_tables where schemaname = current_schema() loop
           execute format('
-            create trigger conflict before insert or update or delete on %1$I
-              execute function conflicts.fire(changes);
+            create trigger failing before insert or update or delete on %1$I
+              execute function failures.fire(changes);
             alter table %1$I enable row level security, force row level security;
-            create policy conflict on %1$I using ((select conflicts.perhaps(''reads'')))
+            create policy failing on %1$I using ((select failures.perhaps(''reads'')))
               with check (true)', t);
         end loop;
       end $$;
       create constraint trigger at_commit after insert on mq_group initially deferred
-        for each row execute function conflicts.fire(commits);
+        for each row execute function failures.fire(commits);
       """;
 
   private static final Set<Path> PREPARED = ConcurrentHashMap.newKeySet();
@@ -74,10 +81,10 @@ class SerializationFailureTest extends EngineSuites {
   @TempDir static Path home;
 
   @BeforeAll
-  static void makeConflicts() {
+  static void makeFailures() {
     long seed = Seeds.seed("serialization failures");
     PostgresServer.execute(
-        PostgresServer.plainUrlFor(home), CONFLICTS.replace("${seed}", Long.toString(seed)));
+        PostgresServer.plainUrlFor(home), FAILURES.replace("${seed}", Long.toString(seed)));
   }
 
   @AfterAll
@@ -107,7 +114,7 @@ class SerializationFailureTest extends EngineSuites {
 
   private static long count(Connection connection, String sequence) throws SQLException {
     return new Sql(connection)
-        .first("select last_value from conflicts." + sequence, row -> row.getLong(1))
+        .first("select last_value from failures." + sequence, row -> row.getLong(1))
         .orElseThrow();
   }
 
@@ -125,6 +132,9 @@ class SerializationFailureTest extends EngineSuites {
 
   @Nested
   class Retention extends RetentionContract {}
+
+  @Nested
+  class Snapshot extends SnapshotContract {}
 
   @Nested
   class Table extends TableContract {}

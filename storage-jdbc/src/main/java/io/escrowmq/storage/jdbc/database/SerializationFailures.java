@@ -6,14 +6,14 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A distributed database rolls a transaction back whenever it cannot order it among others, at any
- * statement and at the commit. That is no failure: the work is done again.
+ * statement and at the commit. That is no fault: the work is done again.
  */
-public final class Conflicts {
+public final class SerializationFailures {
 
-  /** With its pauses, more than a second of nothing but conflicts. */
+  /** With its pauses, more than a second of nothing but such failures. */
   private static final int MOST_ATTEMPTS = 50;
 
-  private Conflicts() {}
+  private SerializationFailures() {}
 
   /** Work that leaves nothing behind when it fails. */
   @FunctionalInterface
@@ -21,7 +21,7 @@ public final class Conflicts {
     T run() throws SQLException;
   }
 
-  /** Does the work, and again after each conflict. */
+  /** Does the work, and again after each serialization failure. */
   public static <T> T repeated(Work<T> work) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -40,7 +40,7 @@ public final class Conflicts {
    * @param attempt the one that failed, from 1
    */
   public static boolean again(SQLException failure, int attempt) {
-    if (!SqlFailure.isConflict(failure) || attempt >= MOST_ATTEMPTS) {
+    if (!SqlFailure.isSerializationFailure(failure) || attempt >= MOST_ATTEMPTS) {
       return false;
     }
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(attempt - 1L));
