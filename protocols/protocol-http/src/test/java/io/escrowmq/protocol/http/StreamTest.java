@@ -147,6 +147,9 @@ final class StreamTest {
       answers.append(part.toString(ISO_8859_1));
       boolean _ = part.release();
     }
+    // The client hangs up. A close of ours would wait for the open streams of HTTP/2.
+    channel.unsafe().close(channel.voidPromise());
+    channel.runPendingTasks();
     boolean _ = channel.finishAndReleaseAll();
     long lost = memory.metric().usedHeapMemory() + memory.metric().usedDirectMemory();
     Assertions.assertEquals(0, lost, "bytes that nobody has released");
