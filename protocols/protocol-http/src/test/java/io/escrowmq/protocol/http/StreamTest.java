@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Logger;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.protocol.net.ConnectionLimits;
 import io.escrowmq.protocol.net.FrameMemory;
@@ -156,10 +160,20 @@ final class StreamTest {
     return answers.toString();
   }
 
+  /** The log tells of internal errors: an answer may repeat whatever the client has said. */
   @FuzzTest(maxDuration = "60s")
   void connection(byte[] bytes) {
-    Assertions.assertFalse(say(bytes, () -> bytes.length).contains("\"code\":\"INTERNAL\""));
-    Assertions.assertFalse(say(bytes, () -> 7).contains("\"code\":\"INTERNAL\""));
+    Logger problems = (Logger) LoggerFactory.getLogger(Problems.class);
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    problems.addAppender(logged);
+    try {
+      String _ = say(bytes, () -> bytes.length);
+      String _ = say(bytes, () -> 7);
+    } finally {
+      boolean _ = problems.detachAppender(logged);
+    }
+    Assertions.assertEquals(List.of(), logged.list);
   }
 
   /** Such as comes behind the preface and the first settings. */
