@@ -78,5 +78,9 @@ record CatchUp(MemberStore store, OtherMembers others) {
       }
     }
     log.info("{} has its log from {} to {}", group, from, store.current().end());
+    // Else a start before the next regular checkpoint replays all of it, however much that is.
+    store.add(open -> {
+      ReplicaCheckpoint _ = open.checkpoint();
+    });
   }
 }

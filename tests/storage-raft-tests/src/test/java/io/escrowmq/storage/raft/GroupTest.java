@@ -22,6 +22,7 @@ import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.raft.library.LoyalNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -171,8 +172,10 @@ final class GroupTest {
 
   /** The library has dropped what the member lacks: it comes from the others' commitlogs. */
   @Test
-  void aMemberThatWasAwayForLongFetchesTheLog() {
-    try (TestGroup group = TestGroup.start(folder, 3)) {
+  void aMemberThatWasAwayForLongFetchesTheLogAndNeedNotReplayIt() {
+    var byBytesOnly = new GroupSettings.Timing(Duration.ofSeconds(2), 2 << 20, Duration.ofDays(1));
+    try (TestGroup group = new TestGroup(folder, FreePorts.find(3), byBytesOnly, SmallStores::of)) {
+      group.startAll();
       write(group, 5);
       group.awaitEqual();
       int away = (group.awaitLeader() + 1) % 3;
@@ -183,6 +186,10 @@ final class GroupTest {
       group.awaitEqual();
       assertThat(group.store(away).end()).isGreaterThan(before + 250 * BODY_BYTES);
       assertMessages(group, 3, 255);
+      boolean _ =
+          group.await(
+              "a checkpoint of what was fetched",
+              () -> group.store(away).lastCheckpoint().end() > before + (2 << 20) ? true : null);
     }
   }
 
