@@ -376,10 +376,7 @@ public final class EscrowCluster implements RunningServer {
 
   private NodeHealth ofTheWhole(ClusterView view, Map<String, Boolean> listening) {
     List<Integer> unserved =
-        view.shards().stream()
-            .filter(shard -> !shard.current() || shard.address().isEmpty())
-            .map(ShardState::shard)
-            .toList();
+        view.shards().stream().filter(shard -> !shard.isServed()).map(ShardState::shard).toList();
     if (unserved.isEmpty()) {
       StorageHealth copies =
           replicaTroubles().stream()

@@ -60,7 +60,7 @@ record NameServerOnly(
   String where() {
     String addresses =
         shards.get().stream()
-            .filter(shard -> shard.current() && !shard.address().isEmpty())
+            .filter(ShardState::isServed)
             .map(ShardState::address)
             .collect(Collectors.joining(", "));
     return addresses.isEmpty() ? "none of them is there now" : addresses;

@@ -64,12 +64,8 @@ final class NodeStart
           !(node.resultNow() instanceof EscrowCluster cluster)
               || cluster.replicas().isEmpty()
               || (!cluster.shards().isEmpty()
-                  && cluster.shards().stream().allMatch(NodeStart::isServed));
+                  && cluster.shards().stream().allMatch(ShardState::isServed));
     };
-  }
-
-  private static boolean isServed(ShardState shard) {
-    return shard.current() && !shard.address().isEmpty();
   }
 
   /** Waits for the node; throws what kept it from starting. */

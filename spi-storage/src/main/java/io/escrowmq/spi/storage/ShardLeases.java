@@ -46,5 +46,11 @@ public interface ShardLeases {
    * @param address where clients reach it; empty while nobody serves it
    * @param current false if the lease has run out
    */
-  record ShardState(int shard, String server, long epoch, String address, boolean current) {}
+  record ShardState(int shard, String server, long epoch, String address, boolean current) {
+
+    /** True if clients can reach a broker of the shard. */
+    public boolean isServed() {
+      return current && !address.isEmpty();
+    }
+  }
 }

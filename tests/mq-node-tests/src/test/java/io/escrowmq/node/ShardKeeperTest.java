@@ -282,7 +282,7 @@ final class ShardKeeperTest {
   /** Served shards by server. */
   private Map<String, Integer> shares() {
     return store.shards().stream()
-        .filter(shard -> shard.current() && !shard.address().isEmpty())
+        .filter(ShardState::isServed)
         .collect(Collectors.toMap(ShardState::server, _ -> 1, Integer::sum));
   }
 

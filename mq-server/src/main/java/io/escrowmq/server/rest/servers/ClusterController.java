@@ -83,7 +83,7 @@ record ClusterController(
                     cluster.brokerOf(shard.shard()),
                     shard.server(),
                     shard.address(),
-                    shard.current() && !shard.address().isEmpty()))
+                    shard.isServed()))
             .toList()
         : List.of();
   }

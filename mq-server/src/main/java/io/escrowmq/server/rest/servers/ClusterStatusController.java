@@ -115,12 +115,11 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
   }
 
   private static Shard shard(String broker, ShardState shard, List<ShardReplicas> replicas) {
-    boolean served = shard.current() && !shard.address().isEmpty();
     return new Shard(
         shard.shard(),
         broker,
-        served ? shard.server() : "",
-        served ? shard.address() : "",
+        shard.isServed() ? shard.server() : "",
+        shard.isServed() ? shard.address() : "",
         replicas.stream()
             .filter(copies -> copies.shard() == shard.shard())
             .flatMap(copies -> copies.replicas().stream())
