@@ -28,6 +28,7 @@ import io.escrowmq.broker.runtime.Rates;
 import io.escrowmq.broker.sending.DelayedMessages;
 import io.escrowmq.broker.sending.KeyedMessages;
 import io.escrowmq.broker.sending.Redelivery;
+import io.escrowmq.broker.sending.RepeatedSends;
 import io.escrowmq.broker.sending.Replies;
 import io.escrowmq.broker.sending.SendBacks;
 import io.escrowmq.broker.sending.Sending;
@@ -108,6 +109,7 @@ final class BrokerParts {
                 core.ids(),
                 delayed,
                 new KeyedMessages(core.storage(), core.background(), inlet, delayed),
+                new RepeatedSends(core.storage(), core.background(), core.ids(), core.counters()),
                 new Transactions(
                     core.coordinator(), core.gate(), encoder, core.checks(), acknowledged),
                 redelivery,

@@ -16,7 +16,7 @@ public final class Counters {
   public final LongAdder releasedDelayed = new LongAdder();
   public final LongAdder recalled = new LongAdder();
 
-  /** Messages that were sent again with their key, and not stored again. */
+  /** Messages that were sent again, and not stored again. */
   public final LongAdder repeated = new LongAdder();
 
   public final LongAdder retried = new LongAdder();

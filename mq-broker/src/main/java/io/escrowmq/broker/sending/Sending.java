@@ -25,6 +25,7 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
@@ -44,6 +45,12 @@ import java.util.concurrent.CompletionStage;
  * it goes: a queue, escrow until a time, the transaction coordinator, or the dead letters.
  */
 public final class Sending implements SendServices {
+
+  /** Of a message that may be repeated: those of official clients have 32 or 56 characters. */
+  private static final int LONGEST_UNIQUE_KEY = 64;
+
+  /** Keeps unique keys apart from the keys that applications choose, whose numbers begin at 0. */
+  private static final int NUMBER_OF_UNIQUE_KEYS = -1;
 
   private final Parts parts;
   private final TimeSource time;
@@ -80,6 +87,7 @@ public final class Sending implements SendServices {
       Ids ids,
       DelayedMessages delayed,
       KeyedMessages keyed,
+      RepeatedSends repeats,
       Transactions transactions,
       Redelivery redelivery,
       Replies replies,
@@ -147,6 +155,31 @@ public final class Sending implements SendServices {
     return Failures.translateStage(() -> {
       parts.gate().checkOpen();
       return parts.gate().during(() -> Failures.unwrapped(keyed.send(request, key)));
+    });
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
+    return Failures.translateStage(() -> {
+      parts.gate().checkOpen();
+      checks.checkSize(request);
+      PropertyScan scan = PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
+      String key = scan.uniqueKey;
+      if (key == null || key.isEmpty() || key.length() > LONGEST_UNIQUE_KEY) {
+        throw new BrokerException(
+            ErrorCode.INVALID_PARAMETER,
+            "a message that may be repeated has no unique key, or too long a one",
+            "Give it the property UNIQ_KEY, of 1 to " + LONGEST_UNIQUE_KEY + " characters.");
+      }
+      if (scan.wantsTransaction()) {
+        return send(request); // its handle follows from what it is, so it is held once anyway
+      }
+      if (scan.wantsDelay()) { // not in the index while it waits
+        return Failures.unwrapped(
+            sendOnce(request, new SendKey("", key, NUMBER_OF_UNIQUE_KEYS))
+                .thenApply(SentOnce::receiptOrRefusal));
+      }
+      return parts.gate().during(() -> parts.repeats().send(request, key, repeated, this::send));
     });
   }
 
@@ -342,6 +375,10 @@ public final class Sending implements SendServices {
     long bytes = 0;
     for (BatchSendRequest.Entry entry : request.entries()) {
       bytes += entry.body().remaining() + (long) entry.propertiesText().length();
+      if (MessageProperties.find(entry.propertiesText(), PropertyNames.IDEMPOTENCY_KEY)
+          .isPresent()) {
+        throw illegalBatch("a message of a batch cannot have " + PropertyNames.IDEMPOTENCY_KEY);
+      }
     }
     if (bytes > settings.limits().maxMessageBytes()) {
       throw illegalBatch(

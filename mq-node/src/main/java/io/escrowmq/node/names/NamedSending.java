@@ -51,6 +51,11 @@ final class NamedSending implements SendServices {
   }
 
   @Override
+  public CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
+    return broker.sending().sendRepeatable(inner(request), repeated).thenApply(this::shown);
+  }
+
+  @Override
   public CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
     return broker
         .sending()

@@ -33,6 +33,25 @@ public interface SendServices {
             "Send in a transaction of several messages, whose requests can be repeated."));
   }
 
+  /**
+   * Stores a message once, although its sender tries again when an answer is missing. All tries
+   * have the same unique key, born time and body, and go to the same broker. Unlike {@link
+   * #sendOnce} a first try costs no more than {@link #send}, because the sender says which tries
+   * are later ones. A message is recognised as long as it is stored.
+   *
+   * @param repeated true if an earlier try may have arrived, or may still arrive
+   * @return for a message that was stored before, the receipt of that one
+   */
+  default CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
+    return repeated
+        ? CompletableFuture.failedFuture(
+            new BrokerException(
+                ErrorCode.ILLEGAL_OPERATION,
+                "this listener cannot tell whether it has a message already; nothing was stored",
+                "Look the message up by its unique key."))
+        : send(request);
+  }
+
   /** Stores several messages for one queue, all or none. */
   CompletionStage<SendReceipt> sendBatch(BatchSendRequest request);
 
@@ -106,6 +125,29 @@ public interface SendServices {
 
   /** What became of a message with a key. */
   sealed interface SentOnce {
+
+    /**
+     * The receipt, for protocols that have no words for the other outcomes.
+     *
+     * @throws BrokerException with {@link ErrorCode#ILLEGAL_OPERATION} if it is not {@link Stored}
+     */
+    default SendReceipt receiptOrRefusal() {
+      return switch (this) {
+        case Stored stored -> stored.receipt();
+        case OtherMessage other ->
+            throw new BrokerException(
+                ErrorCode.ILLEGAL_OPERATION,
+                "another message has this key, with the unique id %s; this one was not stored"
+                    .formatted(other.uniqueKey()),
+                "Send a new message with a new key, and an earlier one exactly as before.");
+        case Deleted _ ->
+            throw new BrokerException(
+                ErrorCode.ILLEGAL_OPERATION,
+                "a message with this key was stored, and has been deleted since. Nobody can tell"
+                    + " whether it was the same; nothing was stored",
+                "If you repeat a request, it was done. Send a new message with a new key.");
+      };
+    }
 
     /**
      * It is stored.

@@ -34,6 +34,9 @@ public interface Storage extends StoreReads, AutoCloseable {
    * {@link StorageException.Unavailable} the outcome is unknown, after any other the batch did not
    * happen. A batch over a limit is {@link StorageException.TooLarge}.
    *
+   * <p>When a batch has its receipt, also one that changed nothing, every batch that was handed
+   * over before it has happened or never will.
+   *
    * @throws IllegalArgumentException (or as the stage's failure) if a mutation contradicts itself:
    *     a message addressed to another queue, an impossible table name, an empty key
    */

@@ -19,10 +19,12 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.protocol.messages.IdempotencyKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -81,14 +83,19 @@ final class SendCalls {
       sent =
           clients
               .producing(from, topic)
-              .thenCompose(_ -> from.services().sending().send(requests.getFirst()))
+              .thenCompose(_ -> send(requests.getFirst(), from))
               .thenApply(SendCalls::toldOfHalf);
     } else {
-      sent = from.services().sending().send(requests.getFirst()).thenApply(SendCalls::told);
+      sent = send(requests.getFirst(), from).thenApply(SendCalls::told);
     }
     return sent.exceptionallyCompose(failure -> {
       throw refusal(failure, type, topic, from);
     });
+  }
+
+  private static CompletionStage<SendReceipt> send(SendRequest request, GrpcCaller from) {
+    SendServices sending = from.services().sending();
+    return IdempotencyKey.sendOnce(sending, request).orElseGet(() -> sending.send(request));
   }
 
   /** Says what is wrong in the client's words where the broker has one word for several things. */

@@ -6,7 +6,10 @@ import io.escrowmq.protocol.remoting.wire.RemotingFrame.Refusal;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,10 +26,7 @@ final class Refusals {
   private Refusals() {}
 
   static Answer of(RemotingCommand command, Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = bare(failure);
     return switch (cause) {
       case BrokerException refused -> of(refused, command.version());
       case ProtocolException malformed ->
@@ -41,6 +41,26 @@ final class Refusals {
                 + " more; try again or report it");
       }
     };
+  }
+
+  /**
+   * Code 14 leaves open whether a message was stored. Where it surely was not, this says so: its
+   * sender may turn to another broker. Every other failure is passed on.
+   */
+  static CompletionStage<Answer> unlessStored(Throwable failure) {
+    return bare(failure) instanceof BrokerException refused
+            && (refused.code() == ErrorCode.STORE_FULL || refused.code() == ErrorCode.NOT_SERVING)
+        ? CompletableFuture.completedStage(
+            new Answer(code(refused.code()), refused.describe(), Map.of("stored", "false")))
+        : CompletableFuture.failedStage(failure);
+  }
+
+  private static Throwable bare(Throwable failure) {
+    Throwable cause = failure;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause;
   }
 
   /** A request that was dropped unread. */

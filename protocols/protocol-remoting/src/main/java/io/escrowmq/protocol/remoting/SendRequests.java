@@ -14,10 +14,12 @@ import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
+import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.protocol.messages.IdempotencyKey;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -37,12 +39,14 @@ final class SendRequests {
   }
 
   CompletionStage<Answer> send(Send send, RemotingConnection from) {
+    if (send.which() != Send.Try.UNTOLD && send.kind() != Send.Kind.SINGLE) {
+      throw new ProtocolException(
+          Fault.BAD_FIELD,
+          "only a single message is recognised when it comes again: send a batch or a reply"
+              + " without the header field 'repeated'");
+    }
     return switch (send.kind()) {
-      case SINGLE ->
-          services
-              .sending()
-              .send(request(send, send.properties(), send.body(), from))
-              .thenApply(this::receipt);
+      case SINGLE -> single(request(send, send.properties(), send.body(), from), send.which());
       case REPLY ->
           services
               .sending()
@@ -61,6 +65,18 @@ final class SendRequests {
             .thenApply(this::receipt);
       }
     };
+  }
+
+  private CompletionStage<Answer> single(SendRequest request, Send.Try which) {
+    SendServices sending = services.sending();
+    CompletionStage<SendReceipt> stored =
+        IdempotencyKey.sendOnce(sending, request)
+            .orElseGet(() ->
+                which == Send.Try.UNTOLD
+                    ? sending.send(request)
+                    : sending.sendRepeatable(request, which == Send.Try.LATER));
+    CompletionStage<Answer> answer = stored.thenApply(this::receipt);
+    return which == Send.Try.FIRST ? answer.exceptionallyCompose(Refusals::unlessStored) : answer;
   }
 
   static SendRequest request(

@@ -66,11 +66,24 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
     return Access.stage(
-        () -> {
-          access.requireTopic(request.topic(), Access.PUB);
-          origins(request).forEach(origin -> access.requireTopic(origin, Access.PUB));
-        },
+        () -> requirePub(request),
         () -> broker.sending().sendOnce(request, key.ownedBy(access.user().name())));
+  }
+
+  /** The same holds here. */
+  @Override
+  public CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
+    return Access.stage(
+        () -> {
+          requirePub(request);
+          requireProducer(request);
+        },
+        () -> broker.sending().sendRepeatable(request, repeated));
+  }
+
+  private void requirePub(SendRequest request) {
+    access.requireTopic(request.topic(), Access.PUB);
+    origins(request).forEach(origin -> access.requireTopic(origin, Access.PUB));
   }
 
   /** Topics that the message claims to come from: whoever gets it takes it for one of theirs. */

@@ -13,6 +13,9 @@ public final class PropertyNames {
   /** Messages with one value are delivered in order. */
   public static final String ORDERING_KEY = "__SHARDINGKEY";
 
+  /** Messages with one value are one message, see {@link IdempotencyKey}. It is not stored. */
+  public static final String IDEMPOTENCY_KEY = "EMQ_IDEMPOTENCY_KEY";
+
   private static final Set<String> RESERVED =
       Set.of(
           """
@@ -35,6 +38,7 @@ public final class PropertyNames {
   /** Whether the name means something to the server or to official clients. */
   public static boolean isReserved(String name) {
     return RESERVED.contains(name)
+        || name.equals(IDEMPOTENCY_KEY)
         || name.equals(AttemptHistory.PROPERTY)
         || name.equals(DeathReason.PROPERTY);
   }

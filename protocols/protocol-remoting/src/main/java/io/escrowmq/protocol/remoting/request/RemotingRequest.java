@@ -62,8 +62,19 @@ public sealed interface RemotingRequest {
       String properties,
       int reconsumeTimes,
       int maxReconsumeTimes,
+      Try which,
       ByteBuffer body)
       implements RemotingRequest {
+
+    /** What the header field {@code repeated} says. */
+    public enum Try {
+      /** There is no such field, as with official clients. */
+      UNTOLD,
+      /** The sender will say so if it tries again. */
+      FIRST,
+      /** An earlier try may have arrived. */
+      LATER
+    }
 
     /** What the body is. */
     public enum Kind {

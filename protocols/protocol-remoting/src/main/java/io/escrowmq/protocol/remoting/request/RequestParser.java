@@ -132,7 +132,21 @@ public final class RequestParser {
         fields.textOr(name(full, "properties", "i"), ""),
         fields.numberOr(name(full, "reconsumeTimes", "j"), 0),
         fields.numberOr(name(full, "maxReconsumeTimes", "l"), -1),
+        tryOf(fields),
         body);
+  }
+
+  private static Send.Try tryOf(Fields fields) {
+    return switch (fields.textOr("repeated", "")) {
+      case "" -> Send.Try.UNTOLD;
+      case "false" -> Send.Try.FIRST;
+      case "true" -> Send.Try.LATER;
+      default ->
+          throw new ProtocolException(
+              Fault.BAD_FIELD,
+              "request %s refused: the header field 'repeated' must be true or false"
+                  .formatted(fields.code()));
+    };
   }
 
   /** Requests 10 and 324 have full names, 310, 320 and 325 a letter for each. */

@@ -113,7 +113,21 @@ final class RequestParserTest {
         with("a", "pg", "b", "T", "c", "TBW102", "d", "4", "e", "-1", "f", "4", "g", "5");
     shortNames.putAll(with("h", "6", "i", "A\u0001b", "j", "2", "l", "16"));
     Send expected =
-        new Send(Send.Kind.SINGLE, "pg", "T", "TBW102", 4, -1, 4, 5, 6, "A\u0001b", 2, 16, NOTHING);
+        new Send(
+            Send.Kind.SINGLE,
+            "pg",
+            "T",
+            "TBW102",
+            4,
+            -1,
+            4,
+            5,
+            6,
+            "A\u0001b",
+            2,
+            16,
+            Send.Try.UNTOLD,
+            NOTHING);
     assertThat(parse(10, longNames)).isEqualTo(expected);
     assertThat(parse(310, shortNames)).isEqualTo(expected);
     assertThat(((Send) parse(320, shortNames)).kind()).isEqualTo(Send.Kind.BATCH);

@@ -3,6 +3,7 @@ package io.escrowmq.spi.storage.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex.Answer;
@@ -11,6 +12,7 @@ import io.escrowmq.spi.storage.MessageIndex.Query;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +50,19 @@ public abstract class IndexContract extends StorageContract {
     Message found = answer.messages().getFirst();
     assertThat(answer.messages()).hasSize(1);
     assertThat(storage().log().at(outcome.position())).contains(found);
+  }
+
+  /** So the broker finds out whether a message that is sent again was stored. */
+  @Test
+  void aWriteThatChangesNothingIsAnsweredWhenEarlierOnesCanBeFound() {
+    for (int i = 0; i < 20; i++) {
+      Message message = SampleMessages.indexed(ORDERS, "m" + i, "", "u" + i);
+      var _ = storage().write(WriteBatch.of(new Mutation.Append(ORDERS, message)));
+      var _ = write(new Mutation.Discard(new HoldId(-1, i)));
+
+      Answer answer = storage().index().find(query("orders", Field.UNIQUE_ID, "u" + i));
+      assertThat(answer.messages()).as("message %d", i).hasSize(1);
+    }
   }
 
   @Test
