@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.impl.factory.MQClientInstance;
 import org.apache.rocketmq.client.impl.producer.TopicPublishInfo;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 final class Transport implements Requests {
 
   private static final Logger log = LoggerFactory.getLogger(Transport.class);
+
+  /** A topic whose route names all brokers. */
+  private static final String EVERY_BROKER = "EMQ_SYS_TX_JOINT";
 
   private static final int LOOKS_FOR_A_ROUTE = 4;
   private static final long FIRST_PAUSE_MS = 50;
@@ -210,12 +214,7 @@ final class Transport implements Requests {
    */
   synchronized void meetBrokers() {
     try {
-      Set<String> brokers =
-          instance()
-              .getMQClientAPIImpl()
-              .getBrokerClusterInfo(timeoutMs)
-              .getBrokerAddrTable()
-              .keySet();
+      Set<String> brokers = brokers();
       boolean strangers = !met.containsAll(brokers);
       brokers.forEach(this::queues);
       if (strangers) {
@@ -234,6 +233,19 @@ final class Transport implements Requests {
       // Tried again soon; whoever sends meanwhile hears more.
       log.debug("The name server does not tell its brokers", e);
     }
+  }
+
+  /** Servers without the route tell their brokers only to users who may list the cluster. */
+  private Set<String> brokers() throws InterruptedException, RemotingException, MQBrokerException {
+    Set<String> routed =
+        queues(EVERY_BROKER).stream().map(MessageQueue::getBrokerName).collect(Collectors.toSet());
+    return routed.isEmpty()
+        ? instance()
+            .getMQClientAPIImpl()
+            .getBrokerClusterInfo(timeoutMs)
+            .getBrokerAddrTable()
+            .keySet()
+        : routed;
   }
 
   /**

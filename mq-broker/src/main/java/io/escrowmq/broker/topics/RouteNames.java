@@ -2,6 +2,7 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,9 @@ record RouteNames(BrokerSettings settings, Predicate<String> knownGroup) {
             && (settings.topics().autoCreate() || knownGroup.test(TopicNames.groupOf(topic)));
     if (isOwn(topic)
         || groupTopic
+        // By this route a producer finds every broker that may ask it, without a right to list
+        // them.
+        || topic.equals(JointServices.TOPIC)
         || topic.equals(TopicNames.TRACE)
         || topic.equals(TopicNames.SELF_TEST)) {
       return Optional.of(TopicConfig.of(topic, INTERNAL_QUEUES));
