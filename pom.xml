@@ -55,6 +55,7 @@
     <module>kits/dev-postgres</module>
     <module>inbox</module>
     <module>dev-rocketmq</module>
+    <module>client-light</module>
     <module>client-java</module>
     <module>spring</module>
     <module>spring-boot-starter</module>

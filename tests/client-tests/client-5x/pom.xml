@@ -62,6 +62,12 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-light</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>dev-postgres</artifactId>
       <scope>test</scope>
     </dependency>

@@ -44,6 +44,12 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-light</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-server-process</artifactId>
       <scope>test</scope>
     </dependency>

@@ -89,6 +89,26 @@ final class ReplicatedServers implements AutoCloseable {
         });
   }
 
+  /** Until the others serve all shards, as each says of itself. */
+  void awaitServedWithout(int member) {
+    int one = (member + 1) % MEMBERS;
+    int two = (member + 2) % MEMBERS;
+    Awaitility.await("the others to serve all shards")
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofMillis(25))
+        .until(() ->
+            Stream.of(one, two)
+                    .map(other -> servers.get(other).get("/api/v1/cluster"))
+                    .mapToLong(ReplicatedServers::servedHere)
+                    .sum()
+                == MEMBERS);
+  }
+
+  private static long servedHere(String cluster) {
+    Matcher count = Pattern.compile("\"cluster-shards-served-here\":(\\d+)").matcher(cluster);
+    return count.find() ? Long.parseLong(count.group(1)) : 0;
+  }
+
   /** Messages of a topic on all brokers. */
   long messages(String topic) {
     long all = 0;

@@ -19,6 +19,7 @@ class PlainJavaTest {
   void bothMessagesOfAnOrderAreWorkedOn(@TempDir Path folder) throws Exception {
     try (ServerProcess server = ServerProcess.start(folder.resolve("data"))) {
       PlainJava.main(new String[] {server.nameServer()});
+      assertThat(FirstMessage.sendAndReceive(server.nameServer())).isEqualTo("one coffee");
     }
 
     String order = rows("select id from orders").get(0);

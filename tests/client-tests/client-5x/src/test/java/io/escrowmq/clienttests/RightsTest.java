@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.client.CheckListener;
+import io.escrowmq.client.EscrowTransactions;
+import io.escrowmq.client.LocalOutcome;
+import io.escrowmq.light.CheckBack;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Outcome;
+import io.escrowmq.light.Outgoing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -17,6 +24,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -104,10 +112,43 @@ final class RightsTest {
       user(broker, "sender", "Topic:" + ORDERS, "Pub");
       user(broker, "payer", "Topic:" + PAYMENTS, "Pub", "Topic:" + ORDERS, "Pub");
       user(broker, "clerk", "Topic:" + ORDERS, "Pub", "Group:" + BOOKS, "Pub");
+      user(broker, "teller", "Topic:" + ORDERS, "Pub", "Group:tellers", "Pub");
       user(broker, "former", "Topic:" + PAYMENTS, "Pub");
       user(broker, "leaver", "Topic:" + QUIET, "Sub", "Group:" + READERS, "Sub");
     } finally {
       admin.shutdown();
+    }
+  }
+
+  /** Neither client may list the cluster, and neither has sent anything. */
+  @Test
+  void anOrdinaryUserIsAskedAboutTheTransactionsOfItsPredecessor() throws Exception {
+    Set<String> asked = ConcurrentHashMap.newKeySet();
+    EscrowClient.Builder light =
+        EscrowClient.at(SERVER.nameServer()).user("teller", "teller-secret");
+    try (EscrowClient first = light.transactions("tellers", key -> Outcome.UNKNOWN).start()) {
+      first.begin("left open").send(Outgoing.to(ORDERS, "held"));
+    }
+    CheckBack unknown =
+        key -> {
+          asked.add("light: " + key);
+          return Outcome.UNKNOWN;
+        };
+    try (EscrowClient next = light.transactions("tellers", unknown).start()) {
+      await().atMost(Inbox.PATIENCE).until(() -> asked.contains("light: left open"));
+    }
+    CheckListener rollback =
+        key -> {
+          asked.add(key);
+          return LocalOutcome.ROLLBACK;
+        };
+    try (EscrowTransactions last =
+        EscrowTransactions.builder("tellers", SERVER.nameServer())
+            .rpcHook(hook("teller"))
+            .instanceName(clients.name("teller"))
+            .checkListener(rollback)
+            .start()) {
+      await().atMost(Inbox.PATIENCE).until(() -> asked.contains("left open"));
     }
   }
 

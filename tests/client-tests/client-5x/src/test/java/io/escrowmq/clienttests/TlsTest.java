@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Outgoing;
 import io.escrowmq.server.process.TestCertificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,6 +136,27 @@ final class TlsTest {
   }
 
   @Test
+  void theLightClientSendsAndReceivesOnlyWithAServerThatItTrusts() throws Exception {
+    String topic = clients.topic(1);
+    String large = "x".repeat(1_000_000);
+    CompletableFuture<String> received = new CompletableFuture<>();
+    EscrowClient.Builder settings = EscrowClient.at(SERVER.nameServer());
+    try (EscrowClient client = settings.tls(trusting(trusted())).start()) {
+      client.send(Outgoing.to(topic, large));
+      client.listen(Listening.to(topic, clients.name("light")), it -> received.complete(it.text()));
+      assertThat(received).succeedsWithin(Inbox.PATIENCE).isEqualTo(large);
+    }
+    try (EscrowClient client =
+        settings.tls(SSLContext.getDefault()).timeout(Duration.ofSeconds(1)).start()) {
+      await()
+          .atMost(Inbox.PATIENCE)
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> client.send(Outgoing.to(topic, "secret")))
+                  .hasCauseInstanceOf(SSLException.class));
+    }
+  }
+
+  @Test
   void whoTrustsAnotherAuthorityDoesNotConnect() throws Exception {
     Path folder = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "tls-other-");
     X509Certificate other = new TestCertificates(folder).install("stranger");
@@ -204,8 +228,7 @@ final class TlsTest {
     return TestCertificates.certificateIn(CERTIFICATES.authority());
   }
 
-  /** The certificate that the server shows to who trusts this one. */
-  private static X509Certificate presented(X509Certificate trusted) throws Exception {
+  private static SSLContext trusting(X509Certificate trusted) throws Exception {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
     store.setCertificateEntry("it", trusted);
@@ -214,6 +237,12 @@ final class TlsTest {
     trust.init(store);
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, trust.getTrustManagers(), null);
+    return context;
+  }
+
+  /** The certificate that the server shows to who trusts this one. */
+  private static X509Certificate presented(X509Certificate trusted) throws Exception {
+    SSLContext context = trusting(trusted);
     String[] address = SERVER.nameServer().split(":", 2);
     try (SSLSocket socket =
         (SSLSocket)

@@ -11,7 +11,11 @@ final class MatrixTest extends WholeContract {
   @Override
   protected List<ProtocolUnderTest> protocols() {
     return List.of(
-        new RemotingProtocol(), new GrpcProtocol(), new HttpProtocol(), new RestProtocol());
+        new RemotingProtocol(),
+        new LightProtocol(),
+        new GrpcProtocol(),
+        new HttpProtocol(),
+        new RestProtocol());
   }
 
   @Override

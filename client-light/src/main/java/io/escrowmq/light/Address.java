@@ -1,0 +1,29 @@
+package io.escrowmq.light;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Where a server listens. The name is looked up anew for each connection. */
+record Address(String host, int port) {
+
+  /** Apache RocketMQ writes IPv6 addresses without brackets. */
+  private static final Pattern FORM = Pattern.compile("\\[?([\\w.:%-]+)]?:(\\d{1,5})");
+
+  private static final int HIGHEST_PORT = 65_535;
+
+  /** Throws {@link IllegalArgumentException} if it is not {@code host:port}. */
+  static Address parse(String text) {
+    Matcher parts = FORM.matcher(text.strip());
+    int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
+    if (port < 1 || port > HIGHEST_PORT) {
+      throw new IllegalArgumentException(
+          "the address of a server is host:port, for example 127.0.0.1:9876, not '" + text + "'");
+    }
+    return new Address(parts.group(1), port);
+  }
+
+  @Override
+  public String toString() {
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+}

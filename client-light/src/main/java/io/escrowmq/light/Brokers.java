@@ -1,0 +1,103 @@
+package io.escrowmq.light;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The brokers that a client has heard of. Thread-safe; nothing here blocks. */
+final class Brokers implements Link.Owner {
+
+  static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** While no route has named a broker. */
+  private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Transport transport;
+  private final Request heartbeat;
+  private final Requests requests;
+  private final Consumer<String> refresh;
+  private final Map<String, Link> links = new ConcurrentHashMap<>();
+
+  /** For each broker a topic whose route tells where it is. */
+  private final Map<String, String> topics = new ConcurrentHashMap<>();
+
+  private volatile @Nullable String everyBroker;
+  private long greetedNanos = System.nanoTime();
+  private long searchedNanos = greetedNanos;
+
+  /** Answers the requests of brokers, as {@link Link.Owner#asked}. */
+  @FunctionalInterface
+  interface Requests {
+    int asked(Link from, Frame request);
+  }
+
+  Brokers(Transport transport, Request heartbeat, Requests requests, Consumer<String> refresh) {
+    this.transport = transport;
+    this.heartbeat = heartbeat;
+    this.requests = requests;
+    this.refresh = refresh;
+  }
+
+  /** The route of a topic says where a broker is. */
+  Link learn(String name, Address address, String topic) {
+    topics.put(name, topic);
+    Link link = links.computeIfAbsent(name, unused -> new Link(name, address, transport, this));
+    link.isAt(address);
+    return link;
+  }
+
+  /**
+   * Stays connected to all of them from now on: any may have a question or a reply for this client.
+   *
+   * @param topic one whose route names them all
+   */
+  void keepAll(String topic) {
+    if (everyBroker == null) {
+      everyBroker = topic;
+      refresh.accept(topic);
+    }
+  }
+
+  /** For the timer's thread. */
+  void sweep(long nowNanos) {
+    String topic = everyBroker;
+    boolean greets = nowNanos - greetedNanos >= HEARTBEAT_NANOS;
+    greetedNanos = greets ? nowNanos : greetedNanos;
+    for (Link link : links.values()) {
+      link.sweep(nowNanos);
+      if (greets) {
+        link.greetAgain();
+      }
+      if (topic != null && link.ready() == null) {
+        link.search();
+      }
+    }
+    if (topic != null
+        && nowNanos - searchedNanos >= (links.isEmpty() ? SEARCH_NANOS : HEARTBEAT_NANOS)) {
+      searchedNanos = nowNanos;
+      refresh.accept(topic);
+    }
+  }
+
+  @Override
+  public Request greeting() {
+    return heartbeat;
+  }
+
+  @Override
+  public int asked(Link from, Frame request) {
+    return requests.asked(from, request);
+  }
+
+  @Override
+  public void lookUp(Link link) {
+    refresh.accept(Objects.requireNonNull(topics.get(link.name())));
+  }
+
+  void close() {
+    links.values().forEach(Link::close);
+  }
+}

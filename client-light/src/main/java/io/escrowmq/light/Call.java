@@ -1,0 +1,59 @@
+package io.escrowmq.light;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** One try of a request on one connection. Thread-safe. */
+final class Call {
+
+  /** Hears how a call ended, once. Must not block. */
+  interface Receiver {
+    void answered(Frame answer);
+
+    /**
+     * No answer will be told.
+     *
+     * @param written false if the server has surely got nothing of it
+     */
+    void lost(IOException why, boolean written);
+  }
+
+  /** Null once it was taken, to be written or not to be. */
+  private final AtomicReference<@Nullable Bytes> unwritten;
+
+  private final long sinceNanos = System.nanoTime();
+  private final long limitNanos;
+  private final Receiver receiver;
+
+  /** A frame. */
+  record Bytes(ByteBuffer head, ByteBuffer body) {}
+
+  Call(Bytes frame, long limitNanos, Receiver receiver) {
+    this.unwritten = new AtomicReference<>(frame);
+    this.limitNanos = limitNanos;
+    this.receiver = receiver;
+  }
+
+  /** What is to be written; null if the call has ended meanwhile. */
+  @Nullable Bytes take() {
+    return unwritten.getAndSet(null);
+  }
+
+  long ageNanos(long nowNanos) {
+    return nowNanos - sinceNanos;
+  }
+
+  long limitNanos() {
+    return limitNanos;
+  }
+
+  void answered(Frame answer) {
+    receiver.answered(answer);
+  }
+
+  void lost(IOException why) {
+    receiver.lost(why, take() == null);
+  }
+}

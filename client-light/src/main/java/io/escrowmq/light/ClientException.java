@@ -1,0 +1,44 @@
+package io.escrowmq.light;
+
+import org.jspecify.annotations.Nullable;
+
+/** Something that was asked of a server did not happen, or is not known to have happened. */
+public final class ClientException extends RuntimeException {
+
+  private static final long serialVersionUID = 1L;
+
+  private final Kind kind;
+
+  /** What a program can do about it. */
+  public enum Kind {
+    /** The server said no, and would again; nothing changed. The message says what to correct. */
+    REFUSED,
+    /** No server took it in time; nothing changed. It may be tried again. */
+    UNAVAILABLE,
+    /** Too many messages of this client are unanswered; nothing was sent. Send more slowly. */
+    BUSY,
+    /**
+     * It may have happened. To send the message again may store it twice, unless it has an {@link
+     * Outgoing#idempotencyKey}. A decision may be repeated.
+     */
+    OUTCOME_UNKNOWN,
+    /** The transaction was decided before, and otherwise; nothing changed. */
+    CONFLICT,
+    /** The request is stored, and no reply came in time. It may still be worked on. */
+    NO_REPLY
+  }
+
+  ClientException(Kind kind, String message, @Nullable Throwable cause) {
+    super(message, cause);
+    this.kind = kind;
+  }
+
+  ClientException(Kind kind, String message) {
+    this(kind, message, null);
+  }
+
+  /** Why, for programs. */
+  public Kind kind() {
+    return kind;
+  }
+}

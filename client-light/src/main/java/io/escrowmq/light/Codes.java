@@ -1,0 +1,64 @@
+package io.escrowmq.light;
+
+import java.util.Set;
+
+/** Numbers and names of the protocol, see {@code docs/formats/remoting.md}. */
+final class Codes {
+
+  static final int SEND = 10;
+  static final int HEARTBEAT = 34;
+  static final int UNREGISTER = 35;
+  static final int END_TRANSACTION = 37;
+  static final int CHECK_TRANSACTION = 39;
+  static final int ROUTE = 105;
+  static final int SEND_REPLY = 324;
+  static final int PUSH_REPLY = 326;
+  static final int OPEN_TRANSACTION = 30_001;
+  static final int ADD_TO_TRANSACTION = 30_002;
+  static final int DECIDE_TRANSACTION = 30_003;
+  static final int POP = 200_050;
+  static final int CHANGE_LEASE = 200_053;
+  static final int NOTIFICATION = 200_054;
+  static final int ACKNOWLEDGE = 200_151;
+
+  static final int SUCCESS = 0;
+  static final int SYSTEM_ERROR = 1;
+  static final int BUSY = 2;
+  static final int NOT_SUPPORTED = 3;
+  static final int NOT_SERVING = 14;
+  static final int NO_TOPIC = 17;
+  static final int NOT_FOUND = 19;
+  static final int NOT_ONLINE = 206;
+  static final int NO_MESSAGE = 208;
+  static final int POLLING_FULL = 209;
+  static final int POLLING_TIMEOUT = 210;
+  static final int FLOW_CONTROL = 215;
+  static final int TRANSACTION_DECIDED = 30_102;
+  static final int TRANSACTION_CONFLICT = 30_103;
+
+  /** Its route names the brokers that create a topic when a message comes. */
+  static final String TEMPLATE_TOPIC = "TBW102";
+
+  /** Questions about transactions come with it, and its route names every broker. */
+  static final String TRANSACTION_TOPIC = "EMQ_SYS_TX_JOINT";
+
+  /** Behind the name of a cluster. */
+  static final String REPLY_TOPIC = "_REPLY_TOPIC";
+
+  /** Apache RocketMQ has the message then, but not on its disk or its replica. */
+  private static final Set<Integer> STORED_UNSAFELY = Set.of(10, 11, 12);
+
+  private Codes() {}
+
+  /** True if the same request may succeed a little later. */
+  static boolean isRetriable(int code) {
+    return code == BUSY || code == NOT_SERVING || code == FLOW_CONTROL;
+  }
+
+  /** True if a request that got this refusal may have been carried out all the same. */
+  static boolean leavesOpen(Frame refusal) {
+    return refusal.code() == SYSTEM_ERROR
+        || STORED_UNSAFELY.contains(refusal.code())
+        || (refusal.code() == NOT_SERVING && !refusal.field("stored").equals("false"));
+  }
+}

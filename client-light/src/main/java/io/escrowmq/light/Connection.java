@@ -1,0 +1,178 @@
+package io.escrowmq.light;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One TCP connection, with a thread that opens it and then reads. When it ends, so does every call
+ * on it. Thread-safe; only {@link #flush} blocks.
+ *
+ * <p>It uses the streams of a socket, because a channel is closed for everybody as soon as one
+ * thread that writes is interrupted.
+ */
+final class Connection {
+
+  private static final Logger log = LoggerFactory.getLogger(Connection.class);
+
+  private static final int CONNECT_MS = 3_000;
+  private static final int READ_BUFFER_BYTES = 64 << 10;
+
+  /** So long a silence with a request overdue ends the connection. */
+  private static final long DEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(Request.USUAL_LIMIT_MS);
+
+  /** So long a silence is a reason to ask whether the broker has moved. */
+  private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Address address;
+  private final Transport transport;
+  private final Watcher watcher;
+  private final Socket socket = new Socket();
+  private final Outbox outbox;
+  private final Map<Integer, Call> unanswered = new ConcurrentHashMap<>();
+  private final AtomicInteger opaques = new AtomicInteger();
+  private final AtomicReference<@Nullable IOException> end = new AtomicReference<>();
+  private volatile long heardNanos = System.nanoTime();
+
+  /** Hears what no call waits for. Must not block. */
+  interface Watcher {
+    /** A request of the server; returns the code of the answer, if it wants one. */
+    int asked(Frame request);
+
+    void ended(Connection connection, IOException why);
+  }
+
+  Connection(Address address, Transport transport, Watcher watcher) {
+    this.address = address;
+    this.transport = transport;
+    this.watcher = watcher;
+    this.outbox = new Outbox(transport, this::close);
+  }
+
+  /** Begins to connect; calls wait for that. */
+  void start() {
+    Transport.daemons("reader-" + address).newThread(this::run).start();
+  }
+
+  private void run() {
+    try {
+      socket.setTcpNoDelay(true);
+      // What was not sent when the connection is given up must not arrive minutes later.
+      socket.setSoLinger(true, 0);
+      socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MS);
+      Socket secured = transport.secured(socket, address);
+      outbox.open(secured.getOutputStream());
+      InputStream in = new BufferedInputStream(secured.getInputStream(), READ_BUFFER_BYTES);
+      while (isOpen()) {
+        take(Frames.read(in));
+      }
+    } catch (IOException e) {
+      close(e);
+    } catch (RuntimeException | Error e) {
+      log.error("The connection to {} failed inside the client", address, e);
+      close(new IOException("the connection failed inside the client: " + e, e));
+    }
+  }
+
+  private void take(Frame frame) {
+    heardNanos = System.nanoTime();
+    if (frame.isAnswer()) {
+      Call call = unanswered.remove(frame.opaque());
+      if (call != null) {
+        call.answered(frame);
+      }
+      return;
+    }
+    int code = watcher.asked(frame);
+    if (frame.wantsAnswer()) {
+      ByteBuffer head = Frames.head(code, frame.opaque(), Frame.ANSWER, List.of(), 0);
+      outbox.add(() -> new Call.Bytes(head, ByteBuffer.allocate(0)));
+      outbox.flushLater();
+    }
+  }
+
+  /** Queues a request; it is written by the next flush. */
+  void call(Request request, long limitNanos, Call.Receiver receiver) {
+    int opaque = opaques.incrementAndGet();
+    byte[] body = request.body();
+    ByteBuffer head =
+        Frames.head(request.code(), opaque, 0, transport.fieldsOf(request), body.length);
+    Call call = new Call(new Call.Bytes(head, ByteBuffer.wrap(body)), limitNanos, receiver);
+    unanswered.put(opaque, call);
+    outbox.add(call::take);
+    IOException ended = end.get();
+    if (ended != null) {
+      lose(opaque, ended);
+    }
+  }
+
+  /** Writes on this thread, which may have to wait for the server. */
+  void flush() {
+    outbox.flush(unanswered.size() > 1);
+  }
+
+  void flushLater() {
+    outbox.flushLater();
+  }
+
+  /**
+   * Ends the calls that are overdue, and the connection if the server says nothing at all.
+   *
+   * @return true if the server is suspiciously silent
+   */
+  boolean sweep(long nowNanos) {
+    boolean suspect = false;
+    for (Map.Entry<Integer, Call> entry : unanswered.entrySet()) {
+      Call call = entry.getValue();
+      long age = call.ageNanos(nowNanos);
+      long silence = Math.min(age, nowNanos - heardNanos);
+      suspect |= silence >= SUSPECT_NANOS && call.limitNanos() <= DEAD_NANOS;
+      if (age >= call.limitNanos()) {
+        IOException late =
+            new SocketTimeoutException("no answer within " + age / 1_000_000 + " ms");
+        if (silence >= DEAD_NANOS) {
+          close(late);
+        }
+        lose(entry.getKey(), late);
+      }
+    }
+    return suspect;
+  }
+
+  private void lose(int opaque, IOException why) {
+    Call call = unanswered.remove(opaque);
+    if (call != null) {
+      call.lost(why);
+    }
+  }
+
+  boolean isOpen() {
+    return end.get() == null;
+  }
+
+  /** Closes the plain socket: TLS would wait for a write that stands still. */
+  void close(IOException why) {
+    if (end.compareAndSet(null, why)) {
+      try {
+        socket.close();
+      } catch (IOException e) {
+        why.addSuppressed(e);
+      }
+      watcher.ended(this, why);
+      unanswered.keySet().forEach(opaque -> lose(opaque, why));
+    }
+  }
+}

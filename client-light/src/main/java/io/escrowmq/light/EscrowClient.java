@@ -1,0 +1,292 @@
+package io.escrowmq.light;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client of EscrowMQ: one for an application, shared by all its threads, virtual ones too.
+ *
+ * <pre>{@code
+ * try (EscrowClient client = EscrowClient.at("127.0.0.1:9876").start()) {
+ *   client.listen(Listening.to("orders", "billing"), order -> bill(order.text()));
+ *   client.send(Outgoing.to("orders", "one coffee"));
+ * }
+ * }</pre>
+ *
+ * <p>When an answer is missing, the client sends again until its time-out, and the broker stores
+ * the message once. Methods throw {@link IllegalStateException} once the client is closed.
+ */
+public final class EscrowClient implements AutoCloseable {
+
+  private final Session session;
+  private final Sender sender;
+  private final Replies replies = new Replies();
+  private final @Nullable CheckBacks checkBacks;
+  private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
+  private volatile boolean closing;
+
+  private EscrowClient(Builder settings) {
+    Transport transport =
+        new Transport(settings.tls, settings.signer, settings.timeout, settings.events);
+    Session.Ids ids = new Session.Ids();
+    String clientId = "light-" + ProcessHandle.current().pid() + "-" + ids.next();
+    String group = settings.producerGroup;
+    String producers =
+        settings.checkBack == null ? "" : "{\"groupName\":" + Json.quote(group) + "}";
+    this.checkBacks =
+        settings.checkBack == null ? null : new CheckBacks(transport, group, settings.checkBack);
+    Routes routes =
+        new Routes(
+            transport, settings.servers, Session.heartbeat(clientId, producers, ""), this::asked);
+    this.session = new Session(transport, routes, ids, clientId, group);
+    this.sender = new Sender(session);
+  }
+
+  /**
+   * The settings of a new client.
+   *
+   * @param servers their name server ports, {@code host:9876}; several separated by semicolons or
+   *     commas
+   * @throws IllegalArgumentException if that is no such list
+   */
+  public static Builder at(String servers) {
+    return new Builder(servers);
+  }
+
+  /**
+   * Sends a message, and waits until a broker has stored it.
+   *
+   * @throws ClientException if it is not known to be stored within the time-out
+   */
+  public Sent send(Outgoing message) {
+    requireUsable();
+    return Futures.await(
+        sender.send(message, session.transport().deadline(), true), () -> "sending " + message);
+  }
+
+  /**
+   * Sends a message without waiting. Only messages with one ordering key keep their order.
+   *
+   * @return completes on the common pool; fails with a {@link ClientException}, which is {@code
+   *     BUSY} while 8,192 messages or 32 MiB are unanswered
+   */
+  public CompletableFuture<Sent> sendAsync(Outgoing message) {
+    requireUsable();
+    return Futures.apart(sender.offer(message));
+  }
+
+  /**
+   * Sends messages together, and waits until all have ended. Each is stored or not by itself; for
+   * all or none, {@link #begin} a transaction.
+   *
+   * @return a completed future for each message, in their order: {@code join()} gives the place or
+   *     throws with its {@link ClientException} as the cause
+   */
+  public List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
+    requireUsable();
+    List<CompletableFuture<Sent>> all = new ArrayList<>();
+    for (Outgoing message : messages) {
+      all.add(sender.send(message, session.transport().deadline(), false));
+    }
+    for (CompletableFuture<Sent> one : all) {
+      Futures.await(
+          one.handle((sent, failure) -> true), () -> "sending " + all.size() + " messages");
+    }
+    return Collections.unmodifiableList(all);
+  }
+
+  /**
+   * Sends a message, and waits for the {@link Received#reply} of a listener.
+   *
+   * @param patience for both together
+   * @throws ClientException {@code NO_REPLY} if the message is stored and no reply came in time;
+   *     else as {@link #send}
+   */
+  public byte[] request(Outgoing message, Duration patience) {
+    requireUsable();
+    return replies.request(session, sender, message, positive("the patience", patience));
+  }
+
+  /**
+   * A new transaction; nothing is sent before its first message.
+   *
+   * @param key names it for the {@link CheckBack}: unique within the producer group and never used
+   *     again; 1 to 255 bytes of UTF-8
+   * @throws IllegalStateException if the client was started without {@link Builder#transactions}
+   */
+  public Transaction begin(String key) {
+    requireUsable();
+    if (checkBacks == null) {
+      throw new IllegalStateException(
+          "nobody would answer for this transaction after a crash: start the client with transactions(group, checkBack)");
+    }
+    return new Transaction(session, Properties.checked("the key of a transaction", key));
+  }
+
+  /** Has a listener get messages one by one, until the subscription or the client is closed. */
+  public Subscription listen(Listening listening, Listener<Received> listener) {
+    return listen(listening, 1, messages -> listener.handle(messages.get(0)));
+  }
+
+  /**
+   * Has a listener get the messages that are there, several at a time; it does not wait for more.
+   * If it fails on several, it gets them again one by one.
+   *
+   * @param most 1 to 256
+   */
+  public Subscription listen(Listening listening, int most, Listener<List<Received>> listener) {
+    if (most < 1 || most > Listening.MOST_AT_ONCE) {
+      throw new IllegalArgumentException("a listener gets 1 to 256 messages at once, not " + most);
+    }
+    synchronized (subscriptions) {
+      if (closing) {
+        throw new IllegalStateException("the client is closed");
+      }
+      Subscription subscription =
+          new Subscription(
+              session, listening, new Workers.Calling(listener, most), subscriptions::remove);
+      subscriptions.add(subscription);
+      subscription.start();
+      return subscription;
+    }
+  }
+
+  private int asked(Link broker, Frame request) {
+    if (request.code() == Codes.PUSH_REPLY) {
+      replies.arrived(request);
+    } else if (request.code() == Codes.CHECK_TRANSACTION && checkBacks != null) {
+      checkBacks.asked(broker, request);
+    } else {
+      return Codes.NOT_SUPPORTED;
+    }
+    return Codes.SUCCESS;
+  }
+
+  /** Listeners that finish their last messages may still send. */
+  private void requireUsable() {
+    if (session.transport().isClosed()
+        || (closing && !(Thread.currentThread() instanceof Workers.Worker))) {
+      throw new IllegalStateException("the client is closed");
+    }
+  }
+
+  /**
+   * Closes the subscriptions, waits for unanswered messages, and ends connections and threads; all
+   * within about 20 s. What is unanswered then fails. Open transactions stay open, and brokers ask
+   * another client about them. Called by a listener, it returns at once and does that in the
+   * background.
+   */
+  @Override
+  public void close() {
+    synchronized (subscriptions) {
+      closing = true;
+    }
+    subscriptions.forEach(Subscription::beginToClose);
+    Closing.run(this::finish);
+  }
+
+  private void finish(long deadlineNanos) throws InterruptedException {
+    try {
+      for (Subscription subscription : subscriptions) {
+        subscription.finish(deadlineNanos);
+      }
+      sender.drain(deadlineNanos);
+    } finally {
+      subscriptions.forEach(Subscription::abandon);
+      session.transport().close();
+      session.routes().close();
+      replies.close();
+      if (checkBacks != null) {
+        checkBacks.close();
+      }
+    }
+  }
+
+  private static Duration positive(String what, Duration time) {
+    if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException(what + " is 1 ms to a day, not " + time);
+    }
+    return time;
+  }
+
+  /** Collects the settings. Not thread-safe. */
+  public static final class Builder {
+
+    private final List<Address> servers;
+    private @Nullable Signer signer;
+    private @Nullable SSLContext tls;
+    private String producerGroup = "EMQ_LIGHT";
+    private @Nullable CheckBack checkBack;
+    private Duration timeout = Duration.ofSeconds(15);
+    private ClientEvents events = new ClientEvents() {};
+
+    private Builder(String servers) {
+      List<String> each = Stream.of(servers.split("[;,]", -1)).filter(it -> !it.isBlank()).toList();
+      this.servers =
+          (each.isEmpty() ? List.of(servers) : each).stream().map(Address::parse).toList();
+    }
+
+    /** Signs every request, for servers that ask who their clients are. */
+    public Builder user(String name, String secret) {
+      if (name.isEmpty() || secret.isEmpty()) {
+        throw new IllegalArgumentException("a user has a name and a secret; one of them is empty");
+      }
+      signer = new Signer(name, secret);
+      return this;
+    }
+
+    /**
+     * Encrypts every connection. A server's certificate must be trusted by the context, and name
+     * the host under which the server is reached: that given here, and the one that it advertises.
+     *
+     * @param context {@code SSLContext.getDefault()}, or one with the bank's authority
+     */
+    public Builder tls(SSLContext context) {
+      tls = Objects.requireNonNull(context, "context");
+      return this;
+    }
+
+    /**
+     * Allows {@link EscrowClient#begin}, and answers for the group's transactions from the start
+     * on.
+     *
+     * @param group the producer group: all instances of one application, and no other
+     */
+    public Builder transactions(String group, CheckBack answers) {
+      producerGroup = Properties.checked("the producer group", group);
+      checkBack = Objects.requireNonNull(answers, "answers");
+      return this;
+    }
+
+    /** How long a request is tried: 15 s unless this is said, which outlasts an election. */
+    public Builder timeout(Duration time) {
+      timeout = positive("the time-out", time);
+      return this;
+    }
+
+    /** Who hears what the client does. */
+    public Builder events(ClientEvents listener) {
+      events = Objects.requireNonNull(listener, "listener");
+      return this;
+    }
+
+    /** Begins to connect, and returns at once: no server has to be there yet. */
+    public EscrowClient start() {
+      EscrowClient client = new EscrowClient(this);
+      client.session.routes().start();
+      if (checkBack != null) {
+        client.session.routes().brokers().keepAll(Codes.TRANSACTION_TOPIC);
+      }
+      return client;
+    }
+  }
+}

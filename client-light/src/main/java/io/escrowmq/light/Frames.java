@@ -1,0 +1,175 @@
+package io.escrowmq.light;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ProtocolException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Writes and reads frames, as {@code docs/formats/remoting.md} draws them. Stateless. */
+final class Frames {
+
+  /**
+   * Above the largest answer to a pop, and below what a peer with another protocol seems to say.
+   */
+  static final int MOST_FRAME_BYTES = 512 << 20;
+
+  /** More is allocated only as it arrives. */
+  private static final int TRUSTED_BYTES = 8 << 20;
+
+  private static final int JSON = 0;
+  private static final int BINARY = 1;
+  private static final byte JAVA = 0;
+
+  /** The release of RocketMQ whose protocol this is, 5.5.0, as the protocol counts them. */
+  private static final short VERSION = 513;
+
+  private static final int PREFIX_BYTES = 8;
+  private static final int FIXED_BYTES = 2 + 1 + 2 + 4 + 4 + 4 + 4;
+
+  private Frames() {}
+
+  /**
+   * All of a frame but its body. The binary header is cheaper for both sides, but Apache RocketMQ
+   * reads only 16 bits of its code.
+   *
+   * @param fields names and values in turns
+   */
+  static ByteBuffer head(int code, int opaque, int flag, List<String> fields, int bodyBytes) {
+    return code <= Short.MAX_VALUE
+        ? binaryHead(code, opaque, flag, fields, bodyBytes)
+        : jsonHead(code, opaque, flag, fields, bodyBytes);
+  }
+
+  private static ByteBuffer binaryHead(
+      int code, int opaque, int flag, List<String> fields, int bodyBytes) {
+    byte[][] texts = new byte[fields.size()][];
+    int fieldBytes = texts.length / 2 * (Short.BYTES + Integer.BYTES);
+    for (int i = 0; i < texts.length; i++) {
+      texts[i] = fields.get(i).getBytes(UTF_8);
+      fieldBytes += texts[i].length;
+    }
+    ByteBuffer out = prefix(BINARY, FIXED_BYTES + fieldBytes, bodyBytes);
+    out.putShort((short) code).put(JAVA).putShort(VERSION).putInt(opaque).putInt(flag);
+    out.putInt(0).putInt(fieldBytes);
+    for (int i = 0; i < texts.length; i += 2) {
+      out.putShort((short) texts[i].length).put(texts[i]);
+      out.putInt(texts[i + 1].length).put(texts[i + 1]);
+    }
+    return out.flip();
+  }
+
+  private static ByteBuffer jsonHead(
+      int code, int opaque, int flag, List<String> fields, int bodyBytes) {
+    StringBuilder json = new StringBuilder(512).append("{\"code\":").append(code);
+    json.append(",\"extFields\":{");
+    for (int i = 0; i < fields.size(); i += 2) {
+      json.append(i == 0 ? "" : ",").append(Json.quote(fields.get(i)));
+      json.append(':').append(Json.quote(fields.get(i + 1)));
+    }
+    json.append("},\"flag\":").append(flag).append(",\"language\":\"JAVA\",\"opaque\":");
+    json.append(opaque).append(",\"version\":").append(VERSION).append('}');
+    byte[] header = json.toString().getBytes(UTF_8);
+    return prefix(JSON, header.length, bodyBytes).put(header).flip();
+  }
+
+  private static ByteBuffer prefix(int encoding, int headerBytes, int bodyBytes) {
+    return ByteBuffer.allocate(PREFIX_BYTES + headerBytes)
+        .putInt(Integer.BYTES + headerBytes + bodyBytes)
+        .putInt((encoding << 24) | headerBytes);
+  }
+
+  /**
+   * Waits for the next frame.
+   *
+   * @throws ProtocolException if the bytes are no frame
+   * @throws EOFException if the stream ends
+   */
+  static Frame read(InputStream in) throws IOException {
+    ByteBuffer prefix = read(in, PREFIX_BYTES);
+    int length = prefix.getInt();
+    int encoding = prefix.get(Integer.BYTES);
+    int headerBytes = prefix.getInt() & 0xFF_FFFF;
+    if (length > MOST_FRAME_BYTES
+        || length < Integer.BYTES + headerBytes
+        || (encoding != JSON && encoding != BINARY)) {
+      throw new ProtocolException(
+          "the server does not speak the remoting protocol there, or only with TLS; check the port");
+    }
+    ByteBuffer all = read(in, length - Integer.BYTES);
+    ByteBuffer header = all.slice(0, headerBytes);
+    ByteBuffer body = all.slice(headerBytes, all.limit() - headerBytes);
+    try {
+      return encoding == BINARY ? binary(header, body) : json(header, body);
+    } catch (IllegalArgumentException | BufferUnderflowException e) {
+      ProtocolException malformed = new ProtocolException("the server sent a malformed header");
+      malformed.initCause(e);
+      throw malformed;
+    }
+  }
+
+  private static ByteBuffer read(InputStream in, int count) throws IOException {
+    byte[] bytes = count > TRUSTED_BYTES ? in.readNBytes(count) : new byte[count];
+    int read = count > TRUSTED_BYTES ? bytes.length : in.readNBytes(bytes, 0, count);
+    if (read < count) {
+      throw new EOFException("the server has closed the connection");
+    }
+    return ByteBuffer.wrap(bytes);
+  }
+
+  private static Frame binary(ByteBuffer header, ByteBuffer body) {
+    int code = Short.toUnsignedInt(header.getShort());
+    skip(header, Byte.BYTES + Short.BYTES); // language and version
+    int opaque = header.getInt();
+    int flag = header.getInt();
+    String remark = text(header, header.getInt());
+    ByteBuffer map = take(header, header.getInt());
+    Map<String, String> fields = new HashMap<>();
+    while (map.hasRemaining()) {
+      String name = text(map, map.getShort());
+      fields.put(name, text(map, map.getInt()));
+    }
+    return new Frame(code, opaque, flag, remark, fields, body);
+  }
+
+  private static Frame json(ByteBuffer header, ByteBuffer body) {
+    Json json = Json.parse(text(header, header.remaining()));
+    Map<String, String> fields = new HashMap<>();
+    json.get("extFields").members().forEach((name, value) -> fields.put(name, value.text()));
+    return new Frame(
+        json.get("code").number(),
+        json.get("opaque").number(),
+        json.get("flag").number(),
+        json.get("remark").text(),
+        fields,
+        body);
+  }
+
+  /** The next bytes of a buffer on the heap, as UTF-8. */
+  static String text(ByteBuffer from, int length) {
+    int at = from.arrayOffset() + from.position();
+    skip(from, length);
+    return new String(from.array(), at, length, UTF_8);
+  }
+
+  /** A view of the next bytes. */
+  static ByteBuffer take(ByteBuffer from, int length) {
+    int at = from.position();
+    skip(from, length);
+    return from.slice(at, length);
+  }
+
+  static void skip(ByteBuffer from, int length) {
+    if (length < 0 || length > from.remaining()) {
+      throw new IllegalArgumentException(
+          "a length of " + length + " bytes where " + from.remaining() + " are left");
+    }
+    from.position(from.position() + length);
+  }
+}

@@ -1,0 +1,173 @@
+package io.escrowmq.light;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A value of the JSON that servers send: routes and headers. What is missing reads as empty.
+ *
+ * @param text of a string, a number or a truth value
+ * @param members of an object
+ * @param items of an array
+ */
+record Json(String text, Map<String, Json> members, List<Json> items) {
+
+  private static final Json NOTHING = new Json("", Map.of(), List.of());
+  private static final int DEEPEST = 32;
+
+  /**
+   * Reads a text. Names need no quotes: Apache RocketMQ writes numbers there.
+   *
+   * @throws IllegalArgumentException if it is no JSON
+   */
+  static Json parse(String text) {
+    Parser parser = new Parser(text);
+    Json value = parser.value(0);
+    if (parser.peek() != Parser.END) {
+      throw parser.malformed();
+    }
+    return value;
+  }
+
+  /** A text as a string of JSON. */
+  static String quote(String text) {
+    StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (next < ' ') {
+        quoted.append("\\u").append(HexFormat.of().toHexDigits(next));
+      } else {
+        quoted.append(next == '"' || next == '\\' ? "\\" : "").append(next);
+      }
+    }
+    return quoted.append('"').toString();
+  }
+
+  Json get(String name) {
+    return members.getOrDefault(name, NOTHING);
+  }
+
+  /** 0 if it is missing; throws {@link IllegalArgumentException} if it is something else. */
+  int number() {
+    return text.isEmpty() ? 0 : Integer.parseInt(text);
+  }
+
+  private static final class Parser {
+    private static final int END = -1;
+    private static final String ESCAPES = "\"\\/bfnrt";
+    private static final String ESCAPED = "\"\\/\b\f\n\r\t";
+
+    private final String text;
+    private int at;
+
+    Parser(String text) {
+      this.text = text;
+    }
+
+    Json value(int depth) {
+      if (depth > DEEPEST) {
+        throw malformed();
+      }
+      if (takes('{')) {
+        Map<String, Json> members = new LinkedHashMap<>();
+        each('}', () -> members.put(name(), value(depth + 1)));
+        return new Json("", members, List.of());
+      }
+      if (takes('[')) {
+        List<Json> items = new ArrayList<>();
+        each(']', () -> items.add(value(depth + 1)));
+        return new Json("", Map.of(), items);
+      }
+      boolean quoted = peek() == '"';
+      String scalar = scalar();
+      return !quoted && scalar.equals("null") ? NOTHING : new Json(scalar, Map.of(), List.of());
+    }
+
+    private void each(char closing, Runnable element) {
+      if (!takes(closing)) {
+        do {
+          element.run();
+        } while (takes(','));
+        expect(closing);
+      }
+    }
+
+    private String name() {
+      String name = scalar();
+      expect(':');
+      return name;
+    }
+
+    private String scalar() {
+      if (takes('"')) {
+        return string();
+      }
+      int start = at;
+      while (at < text.length() && isBare(text.charAt(at))) {
+        at++;
+      }
+      if (at == start) {
+        throw malformed();
+      }
+      return text.substring(start, at);
+    }
+
+    private static boolean isBare(char next) {
+      return Character.isLetterOrDigit(next) || "+-.".indexOf(next) >= 0;
+    }
+
+    private String string() {
+      StringBuilder string = new StringBuilder();
+      for (char next = next(); next != '"'; next = next()) {
+        string.append(next == '\\' ? escaped() : next);
+      }
+      return string.toString();
+    }
+
+    private char escaped() {
+      char kind = next();
+      if (kind == 'u') {
+        return (char) HexFormat.fromHexDigits("" + next() + next() + next() + next());
+      }
+      int index = ESCAPES.indexOf(kind);
+      if (index < 0) {
+        throw malformed();
+      }
+      return ESCAPED.charAt(index);
+    }
+
+    private char next() {
+      if (at == text.length()) {
+        throw malformed();
+      }
+      return text.charAt(at++);
+    }
+
+    /** The next character that is no blank. */
+    int peek() {
+      while (at < text.length() && text.charAt(at) <= ' ') {
+        at++;
+      }
+      return at < text.length() ? text.charAt(at) : END;
+    }
+
+    private boolean takes(char wanted) {
+      boolean there = peek() == wanted;
+      at += there ? 1 : 0;
+      return there;
+    }
+
+    private void expect(char wanted) {
+      if (!takes(wanted)) {
+        throw malformed();
+      }
+    }
+
+    IllegalArgumentException malformed() {
+      return new IllegalArgumentException("no JSON at character " + at);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.escrowmq.light;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A message that this client has for a time. A renewal replaces its receipt, so whatever is told
+ * the broker next waits for that. Thread-safe; nothing here blocks.
+ */
+final class Lease {
+
+  private final StoredMessage message;
+  private final Settlements broker;
+
+  /** The newest one that the broker has confirmed. */
+  private volatile Receipt receipt;
+
+  private volatile boolean lost;
+
+  /** Guarded by this object, as is the next one. */
+  private CompletableFuture<?> renewal = Settlements.DONE;
+
+  private boolean ended;
+
+  Lease(StoredMessage message, Receipt receipt, Settlements broker) {
+    this.message = message;
+    this.receipt = receipt;
+    this.broker = broker;
+  }
+
+  StoredMessage message() {
+    return message;
+  }
+
+  Link broker() {
+    return broker.link();
+  }
+
+  /** False if somebody else may have the message by now. */
+  boolean isValid() {
+    return !lost && receipt.endsNanos() - System.nanoTime() > 0;
+  }
+
+  void renew(Duration time) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    synchronized (this) {
+      if (ended || lost || !renewal.isDone()) {
+        return;
+      }
+      renewal = done;
+    }
+    // Without an answer the lease lasts as long as it did, and the next renewal may succeed.
+    Futures.then(
+        broker.change(receipt, time),
+        (changed, failure) -> {
+          if (changed != null) {
+            changed.ifPresentOrElse(fresh -> receipt = fresh, () -> lost = true);
+          }
+          done.complete(true);
+        });
+  }
+
+  /** The message is done. */
+  void acknowledge() {
+    end(() -> broker.acknowledge(receipt));
+  }
+
+  /** The message is to come again after a pause. */
+  void giveBack(Duration pause) {
+    end(() -> broker.giveBack(receipt, pause));
+  }
+
+  /** The broker hands the message out again by itself. */
+  void drop() {
+    end(broker::dropped);
+  }
+
+  private void end(Runnable lastWord) {
+    CompletableFuture<?> last;
+    synchronized (this) {
+      ended = true;
+      last = renewal;
+    }
+    if (last.isDone()) {
+      lastWord.run();
+    } else {
+      Futures.then(last, (done, failure) -> lastWord.run());
+    }
+  }
+}

@@ -1,0 +1,264 @@
+package io.escrowmq.light;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches messages from one broker, one request after the other, without a thread. It never waits
+ * in a pop, but by a notification: so a client that dies while it waits holds no messages.
+ */
+final class Popper {
+
+  private static final Logger log = LoggerFactory.getLogger(Popper.class);
+
+  private static final long WAIT_MS = 10_000;
+  private static final long FAILURE_PAUSE_MS = 1_000;
+
+  /** After another client was quicker. */
+  private static final long VAIN_PAUSE_MS = 20;
+
+  /** Apache RocketMQ refuses a larger pop, and names the number. */
+  private static final int APACHE_AT_ONCE = 32;
+
+  private static final Set<Integer> NOTHING =
+      Set.of(Codes.NOT_FOUND, Codes.NO_MESSAGE, Codes.POLLING_FULL, Codes.POLLING_TIMEOUT);
+
+  private final Session session;
+  private final Listening listening;
+  private final Workers workers;
+  private final Settlements broker;
+  private final AtomicBoolean resting = new AtomicBoolean(true);
+  private int mostAtOnce = Listening.MOST_AT_ONCE;
+  private long nextHeartbeatNanos = System.nanoTime();
+  private boolean notified;
+  private volatile boolean listed = true;
+  private volatile @Nullable ClientException trouble;
+
+  Popper(Session session, Listening listening, Workers workers, Link link) {
+    this.session = session;
+    this.listening = listening;
+    this.workers = workers;
+    this.broker = new Settlements(session, listening, link, workers.unsettled());
+  }
+
+  /** Whether the topic's route has this broker. */
+  void listed(boolean inRoute) {
+    listed = inRoute;
+    resume();
+  }
+
+  /** Goes on if it had no reason to. Does not block. */
+  void resume() {
+    if (resting.get() && isWanted() && workers.wanted() > 0 && resting.compareAndSet(true, false)) {
+      next();
+    }
+  }
+
+  /** Why the last request failed, if it did. */
+  Optional<ClientException> trouble() {
+    return Optional.ofNullable(listed ? trouble : null);
+  }
+
+  private boolean isWanted() {
+    return listed && !workers.isClosing() && !session.transport().isClosed();
+  }
+
+  private void next() {
+    int wanted = workers.wanted();
+    if (wanted == 0 || !isWanted()) {
+      resting.set(true);
+      resume(); // room may have come in between
+    } else if (System.nanoTime() - nextHeartbeatNanos >= 0) {
+      ask(
+          heartbeat(),
+          Set.of(),
+          answer -> {
+            nextHeartbeatNanos = System.nanoTime() + Brokers.HEARTBEAT_NANOS;
+            next();
+          });
+    } else {
+      pop(Math.min(wanted, mostAtOnce));
+    }
+  }
+
+  /** Makes it a member that operators see. Pops would work without. */
+  private Request heartbeat() {
+    Listening.Selection of = listening.selection();
+    return Session.heartbeat(
+        session.clientId(),
+        "",
+        """
+        {"groupName":%s,"consumeType":"CONSUME_POP","messageModel":"CLUSTERING",\
+        "consumeFromWhere":"CONSUME_FROM_FIRST_OFFSET","subscriptionDataSet":\
+        [{"topic":%s,"expressionType":"%s","subString":%s,"subVersion":0}]}\
+        """
+            .formatted(
+                Json.quote(of.group()),
+                Json.quote(of.topic()),
+                of.type(),
+                Json.quote(of.expression())));
+  }
+
+  private Request about(int code, long waitMs) {
+    Listening.Selection of = listening.selection();
+    Request request =
+        new Request(code)
+            .with("consumerGroup", of.group())
+            .with("topic", of.topic())
+            .with("queueId", Route.ANY_QUEUE)
+            .with("expType", of.type())
+            .with("exp", of.expression())
+            .with("order", listening.isOrdered())
+            .with("pollTime", waitMs)
+            .with("bornTime", System.currentTimeMillis())
+            .within(WAIT_MS + Request.USUAL_LIMIT_MS);
+    // With it, a pop in order whose answer was lost gets the same messages again.
+    return listening.isOrdered() ? request.with("attemptId", session.ids().next()) : request;
+  }
+
+  /** Counts as unsettled while it is on its way, so that closing waits for what it brings. */
+  private void pop(int count) {
+    Request request =
+        about(Codes.POP, 0)
+            .with("maxMsgNums", count)
+            .with("invisibleTime", listening.leaseTime().toMillis())
+            .with("initMode", 0);
+    workers.unsettled().incrementAndGet();
+    CompletableFuture<Boolean> more = begin(request, NOTHING).thenApply(this::took);
+    Futures.then(
+        more,
+        (goesOn, failure) -> {
+          workers.unsettled().decrementAndGet();
+          if (failure != null) {
+            failed(failure);
+          } else if (Boolean.TRUE.equals(goesOn)) {
+            next();
+          } else if (notified) {
+            session.transport().later(VAIN_PAUSE_MS, this::await);
+          } else {
+            await();
+          }
+        });
+  }
+
+  /** True if the broker has more. */
+  private boolean took(Frame answer) {
+    if (trouble != null) {
+      trouble = null;
+      log.info("{} receives from {} again", listening, broker.link());
+    }
+    List<StoredMessage> messages =
+        answer.code() == Codes.SUCCESS ? StoredMessage.allOf(answer.body()) : List.of();
+    if (messages.isEmpty()) {
+      return false;
+    }
+    List<Receipt> receipts = Receipt.allOf(answer, messages);
+    List<Lease> leases = new ArrayList<>(messages.size());
+    for (int i = 0; i < messages.size(); i++) {
+      leases.add(new Lease(messages.get(i), receipts.get(i), broker));
+    }
+    workers.take(leases, answer.body().remaining());
+    notified = false;
+    return !answer.field("restNum").equals("0");
+  }
+
+  private void await() {
+    notified = true;
+    ask(about(Codes.NOTIFICATION, WAIT_MS), NOTHING, answer -> next());
+  }
+
+  private CompletableFuture<Frame> begin(Request request, Set<Integer> others) {
+    Transport transport = session.transport();
+    long deadline = transport.deadline() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
+    return Exchange.begin(transport, new Fetch(request, others), deadline, false);
+  }
+
+  private void ask(Request request, Set<Integer> others, Consumer<Frame> then) {
+    Futures.then(
+        begin(request, others),
+        (answer, failure) -> {
+          if (failure == null) {
+            then.accept(Objects.requireNonNull(answer));
+          } else {
+            failed(failure);
+          }
+        });
+  }
+
+  private void failed(ClientException failure) {
+    if (mostAtOnce > APACHE_AT_ONCE && ("" + failure.getMessage()).contains("greater than 32")) {
+      mostAtOnce = APACHE_AT_ONCE;
+      next();
+      return;
+    }
+    if (trouble == null && isWanted()) {
+      log.warn("{}; it is tried again each second", failure.getMessage());
+    }
+    trouble = failure;
+    nextHeartbeatNanos = System.nanoTime();
+    session.transport().later(FAILURE_PAUSE_MS, this::next);
+  }
+
+  /** Leaves the group; does not wait for a broker that is away. */
+  CompletableFuture<Frame> leave() {
+    Request request =
+        new Request(Codes.UNREGISTER)
+            .with("clientID", session.clientId())
+            .with("consumerGroup", listening.selection().group());
+    Link link = broker.link();
+    return Exchange.begin(
+        session.transport(),
+        new Exchange.Ask(link, request, "leaving the group", Set.of(), () -> link.ready() != null));
+  }
+
+  /** What a lost answer had comes again by itself. */
+  private final class Fetch implements Exchange.Task {
+    private final Request request;
+    private final Set<Integer> others;
+
+    Fetch(Request request, Set<Integer> others) {
+      this.request = request;
+      this.others = others;
+    }
+
+    @Override
+    public Link link() {
+      return broker.link();
+    }
+
+    @Override
+    public Request request(boolean repeated) {
+      return request;
+    }
+
+    @Override
+    public String what() {
+      return "receiving for " + listening;
+    }
+
+    @Override
+    public boolean isHarmless() {
+      return true;
+    }
+
+    @Override
+    public boolean expects(int code) {
+      return code == Codes.SUCCESS || others.contains(code);
+    }
+
+    @Override
+    public boolean isWanted() {
+      return Popper.this.isWanted();
+    }
+  }
+}

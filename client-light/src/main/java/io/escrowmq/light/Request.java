@@ -1,0 +1,69 @@
+package io.escrowmq.light;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** What is asked of a server. Filled by one thread, and not changed once it was sent. */
+final class Request {
+
+  /** How long the first try of a request waits for its answer, unless it says otherwise. */
+  static final long USUAL_LIMIT_MS = 3_000;
+
+  private static final byte[] EMPTY = {};
+
+  private final int code;
+  private final List<String> fields = new ArrayList<>(20);
+  private byte[] body = EMPTY;
+  private long limitMs = USUAL_LIMIT_MS;
+
+  Request(int code) {
+    this.code = code;
+  }
+
+  Request with(String name, String value) {
+    fields.add(name);
+    fields.add(value);
+    return this;
+  }
+
+  Request with(String name, long value) {
+    return with(name, Long.toString(value));
+  }
+
+  Request with(String name, boolean value) {
+    return with(name, Boolean.toString(value));
+  }
+
+  Request withBody(byte[] bytes) {
+    body = bytes;
+    return this;
+  }
+
+  Request withBody(String json) {
+    return withBody(json.getBytes(UTF_8));
+  }
+
+  Request within(long ms) {
+    limitMs = ms;
+    return this;
+  }
+
+  int code() {
+    return code;
+  }
+
+  /** Names and values in turns. */
+  List<String> fields() {
+    return fields;
+  }
+
+  byte[] body() {
+    return body;
+  }
+
+  long limitMs() {
+    return limitMs;
+  }
+}

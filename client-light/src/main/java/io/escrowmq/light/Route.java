@@ -1,0 +1,124 @@
+package io.escrowmq.light;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Where the queues of a topic are. Immutable.
+ *
+ * @param shares by the brokers' names; none if there is no such topic
+ * @param senders the brokers that take messages
+ * @param cluster its name
+ */
+record Route(List<Share> shares, List<Link> senders, String cluster) {
+
+  static final Route NONE = of(List.of(), "");
+
+  /** The broker chooses: by the ordering key if there is one, else in turns. */
+  static final int ANY_QUEUE = -1;
+
+  private static final int WRITE = 2;
+  private static final int READ = 4;
+
+  /** Apache RocketMQ leaves a broker that is down out of its routes. */
+  private static final long MOST_MISSING_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  /**
+   * The queues of one broker.
+   *
+   * @param writeQueues 0 if it takes no messages
+   * @param listed false if the newest route lacks it
+   * @param listedNanos when a route had it last
+   */
+  record Share(Link broker, int writeQueues, boolean readable, boolean listed, long listedNanos) {}
+
+  /** A queue. */
+  record Place(Link broker, int queue) {}
+
+  private static Route of(List<Share> shares, String cluster) {
+    List<Share> sorted =
+        shares.stream().sorted(Comparator.comparing(share -> share.broker().name())).toList();
+    List<Link> senders =
+        sorted.stream()
+            .filter(it -> it.listed() && it.writeQueues() > 0)
+            .map(Share::broker)
+            .toList();
+    return new Route(sorted, senders, cluster);
+  }
+
+  /** What a name server answered; tells the brokers where they are. */
+  static Route parse(String topic, Json route, Brokers brokers) {
+    Map<String, Link> links = new HashMap<>();
+    String cluster = "";
+    for (Json broker : route.get("brokerDatas").items()) {
+      String name = broker.get("brokerName").text();
+      String leader = broker.get("brokerAddrs").get("0").text();
+      if (!leader.isEmpty()) {
+        links.put(name, brokers.learn(name, Address.parse(leader), topic));
+        cluster = broker.get("cluster").text();
+      }
+    }
+    List<Share> shares = new ArrayList<>();
+    for (Json queues : route.get("queueDatas").items()) {
+      Link broker = links.get(queues.get("brokerName").text());
+      int permission = queues.get("perm").number();
+      if (broker != null) {
+        int write = (permission & WRITE) == 0 ? 0 : queues.get("writeQueueNums").number();
+        boolean readable = (permission & READ) != 0 && queues.get("readQueueNums").number() > 0;
+        shares.add(new Share(broker, Math.max(0, write), readable, true, System.nanoTime()));
+      }
+    }
+    return of(shares, cluster);
+  }
+
+  /** With the brokers that have just gone missing: they keep their places, so no key moves. */
+  Route after(Route before) {
+    List<Share> all = new ArrayList<>(shares);
+    for (Share old : before.shares) {
+      boolean missing = shares.stream().noneMatch(it -> it.broker().equals(old.broker()));
+      if (exists() && missing && System.nanoTime() - old.listedNanos() < MOST_MISSING_NANOS) {
+        all.add(
+            new Share(old.broker(), old.writeQueues(), old.readable(), false, old.listedNanos()));
+      }
+    }
+    return of(all, cluster);
+  }
+
+  /**
+   * The route of a topic that a message is going to create, if this is that of the template. All
+   * clients choose the same broker: keys would move whenever another one got the topic too.
+   */
+  Route forNew(String topic) {
+    return senders.isEmpty() ? NONE : new Route(List.of(), List.of(brokerOf(topic)), cluster);
+  }
+
+  boolean exists() {
+    return !shares.isEmpty();
+  }
+
+  /** The queue of an ordering key, as official producers choose with SelectMessageQueueByHash. */
+  Place placeOf(String orderingKey) {
+    int queues = shares.stream().mapToInt(Share::writeQueues).sum();
+    int index = queues == 0 ? 0 : Math.abs(orderingKey.hashCode() % queues);
+    for (Share share : shares) {
+      if (index < share.writeQueues()) {
+        return new Place(share.broker(), index);
+      }
+      index -= share.writeQueues();
+    }
+    return new Place(senders.get(0), ANY_QUEUE);
+  }
+
+  /** The same broker for the same key, because only that one remembers it. */
+  Link brokerOf(String key) {
+    List<Link> all =
+        exists()
+            ? shares.stream().filter(it -> it.writeQueues() > 0).map(Share::broker).toList()
+            : senders;
+    return all.get(Math.floorMod(key.hashCode(), all.size()));
+  }
+}

@@ -1,0 +1,203 @@
+package io.escrowmq.light;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** Asks name servers where topics are, and remembers it. Thread-safe; nothing here blocks. */
+final class Routes implements Link.Owner {
+
+  /** An older route is still used, while a new one is asked for. */
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Short: there are other name servers. */
+  private static final long ANSWER_MS = 1_000;
+
+  private static final int MOST_TOPICS = 10_000;
+  private static final long SWEEP_MS = 100;
+
+  private final Transport transport;
+  private final Brokers brokers;
+  private final List<Link> nameServers = new ArrayList<>();
+  private final Map<String, Known> known = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Route>> asking = new ConcurrentHashMap<>();
+  private volatile Link favourite;
+
+  private record Known(Route route, long sinceNanos) {}
+
+  /**
+   * Connects to nobody yet.
+   *
+   * @param heartbeat how brokers are greeted
+   * @param requests answers what they ask, as {@link Link.Owner#asked}
+   */
+  Routes(Transport transport, List<Address> servers, Request heartbeat, Brokers.Requests requests) {
+    this.transport = transport;
+    this.brokers = new Brokers(transport, heartbeat, requests, this::refresh);
+    for (Address server : servers) {
+      nameServers.add(new Link("name server", server, transport, this));
+    }
+    this.favourite = nameServers.get(ThreadLocalRandom.current().nextInt(nameServers.size()));
+  }
+
+  /** Begins to connect, so that the first message need not wait for that. */
+  void start() {
+    favourite.search();
+    Future<?> unused = transport.every(SWEEP_MS, this::sweep);
+  }
+
+  Brokers brokers() {
+    return brokers;
+  }
+
+  /** The route; {@link Route#NONE} only if a name server has said so just now. */
+  CompletableFuture<Route> of(String topic) {
+    Known found = known.get(topic);
+    if (found == null) {
+      return ask(topic);
+    }
+    if (System.nanoTime() - found.sinceNanos() > FRESH_NANOS) {
+      refresh(topic);
+    }
+    return CompletableFuture.completedFuture(found.route());
+  }
+
+  /** A route with a broker that takes messages for the topic, and creates it if need be. */
+  CompletableFuture<Route> forSending(String topic, long deadlineNanos) {
+    Known found = known.get(topic);
+    if (found != null && !found.route().senders().isEmpty()) {
+      return of(topic);
+    }
+    return ask(topic)
+        .thenCompose(route ->
+            route.exists()
+                ? CompletableFuture.completedFuture(route)
+                : of(Codes.TEMPLATE_TOPIC).thenApply(template -> template.forNew(topic)))
+        .thenApply(route -> withSenders(topic, route))
+        .exceptionallyCompose(failure -> {
+          // The question may have been somebody else's, who had less time left.
+          ClientException why = Futures.failureOf(failure);
+          boolean early = deadlineNanos - System.nanoTime() > TimeUnit.SECONDS.toNanos(1);
+          return early && why.kind() == ClientException.Kind.UNAVAILABLE && !transport.isClosed()
+              ? forSending(topic, deadlineNanos)
+              : CompletableFuture.failedFuture(why);
+        });
+  }
+
+  private static Route withSenders(String topic, Route route) {
+    if (route.senders().isEmpty()) {
+      String why =
+          route.exists()
+              ? " takes no messages: give it the write permission"
+              : " does not exist, and sending creates none: create it with ./mq topic create";
+      throw new ClientException(ClientException.Kind.REFUSED, "topic " + topic + why);
+    }
+    return route;
+  }
+
+  /** Asks again in the background. If nobody answers, what is known stays. */
+  void refresh(String topic) {
+    Future<?> unused = ask(topic);
+  }
+
+  private CompletableFuture<Route> ask(String topic) {
+    CompletableFuture<Route> mine = new CompletableFuture<>();
+    CompletableFuture<Route> other = asking.putIfAbsent(topic, mine);
+    if (other != null) {
+      return other;
+    }
+    Futures.then(
+        Exchange.begin(transport, new Question(topic)).thenApply(answer -> learn(topic, answer)),
+        (route, failure) -> {
+          asking.remove(topic);
+          Futures.complete(mine, route, failure);
+        });
+    return mine;
+  }
+
+  private Route learn(String topic, Frame answer) {
+    Known before = known.get(topic);
+    Route route =
+        answer.code() == Codes.NO_TOPIC
+            ? Route.NONE
+            : Route.parse(topic, answer.json(), brokers)
+                .after(before == null ? Route.NONE : before.route());
+    if (known.size() >= MOST_TOPICS) {
+      known.clear();
+    }
+    if (route.exists()) {
+      known.put(topic, new Known(route, System.nanoTime()));
+    } else {
+      known.remove(topic);
+    }
+    return route;
+  }
+
+  private final class Question implements Exchange.Task {
+    private final String topic;
+
+    Question(String topic) {
+      this.topic = topic;
+    }
+
+    /** Stays with one as long as it is sound; while none is, takes them in turns. */
+    @Override
+    public Link link() {
+      Link last = favourite;
+      Link next = last.isSound() ? last : Link.choose(nameServers, nameServers.indexOf(last) + 1);
+      favourite = next;
+      return next;
+    }
+
+    @Override
+    public Request request(boolean repeated) {
+      return new Request(Codes.ROUTE).with("topic", topic).within(ANSWER_MS);
+    }
+
+    @Override
+    public String what() {
+      return "asking where topic " + topic + " is";
+    }
+
+    @Override
+    public boolean isHarmless() {
+      return true;
+    }
+
+    @Override
+    public boolean expects(int code) {
+      return code == Codes.SUCCESS || code == Codes.NO_TOPIC;
+    }
+  }
+
+  @Override
+  public Request greeting() {
+    return new Question(Codes.TEMPLATE_TOPIC).request(false);
+  }
+
+  @Override
+  public int asked(Link from, Frame request) {
+    return Codes.NOT_SUPPORTED;
+  }
+
+  /** Name servers stay where the application said. */
+  @Override
+  public void lookUp(Link link) {}
+
+  private void sweep() {
+    long now = System.nanoTime();
+    nameServers.forEach(link -> link.sweep(now));
+    brokers.sweep(now);
+  }
+
+  /** After the transport was closed. */
+  void close() {
+    nameServers.forEach(Link::close);
+    brokers.close();
+  }
+}

@@ -1,0 +1,111 @@
+package io.escrowmq.light;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells one broker what became of the messages that it handed to a subscription. Acknowledgements
+ * that come while one is on its way share the next request. Thread-safe; nothing here blocks.
+ */
+final class Settlements {
+
+  static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
+
+  private static final Logger log = LoggerFactory.getLogger(Settlements.class);
+
+  private static final int MOST_AT_ONCE = 1_024;
+
+  private final Session session;
+  private final Listening listening;
+  private final Link link;
+  private final AtomicInteger unsettled;
+  private final Queue<Receipt> done = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean telling = new AtomicBoolean();
+
+  /**
+   * For one broker.
+   *
+   * @param unsettled is lowered for each message about which nothing more will be said
+   */
+  Settlements(Session session, Listening listening, Link link, AtomicInteger unsettled) {
+    this.session = session;
+    this.listening = listening;
+    this.link = link;
+    this.unsettled = unsettled;
+  }
+
+  Link link() {
+    return link;
+  }
+
+  void acknowledge(Receipt receipt) {
+    done.add(receipt);
+    tell();
+  }
+
+  private void tell() {
+    while (!telling.get() && !done.isEmpty() && telling.compareAndSet(false, true)) {
+      List<Receipt> some = new ArrayList<>();
+      while (some.size() < MOST_AT_ONCE && !done.isEmpty()) {
+        some.add(done.remove());
+      }
+      if (some.isEmpty()) {
+        telling.set(false);
+      } else {
+        Request request = Receipt.acknowledgement(listening.selection(), link.name(), some);
+        Futures.then(
+            session.ask(link, request, "acknowledging " + some.size() + " messages"),
+            (answer, failure) -> told(some.size(), answer, failure));
+      }
+    }
+  }
+
+  private void told(int count, @Nullable Frame answer, @Nullable ClientException failure) {
+    if (failure != null) {
+      log.warn("Messages may come again to {}: {}", listening, failure.getMessage());
+    } else if (answer != null && !answer.remark().isEmpty()) {
+      log.warn("Messages come again to {}: {}", listening, answer.remark());
+    }
+    unsettled.addAndGet(-count);
+    telling.set(false);
+    tell();
+  }
+
+  /** The new receipt; empty if the message is no longer this client's. */
+  CompletableFuture<Optional<Receipt>> change(Receipt receipt, Duration invisible) {
+    Request request = receipt.change(listening.selection(), link.name(), invisible.toMillis());
+    Exchange.Ask ask =
+        new Exchange.Ask(link, request, "changing a lease", Set.of(Codes.NO_MESSAGE), () -> true);
+    return Exchange.begin(session.transport(), ask)
+        .thenApply(answer ->
+            answer.code() == Codes.SUCCESS
+                ? Optional.of(receipt.changedBy(answer))
+                : Optional.empty());
+  }
+
+  void giveBack(Receipt receipt, Duration pause) {
+    Futures.then(
+        change(receipt, pause),
+        (changed, failure) -> {
+          if (failure != null) {
+            log.debug("A message comes again when its lease ends", failure);
+          }
+          dropped();
+        });
+  }
+
+  void dropped() {
+    unsettled.decrementAndGet();
+  }
+}

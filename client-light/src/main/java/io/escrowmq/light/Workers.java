@@ -1,0 +1,206 @@
+package io.escrowmq.light;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The threads of a subscription, and the messages that it holds for them. Thread-safe. */
+final class Workers {
+
+  /** Between two looks whether everything has ended. */
+  private static final long LOOK_MS = 5;
+
+  private final Session session;
+  private final Listening listening;
+  private final Calling calling;
+  private final Workload workload;
+  private final ExecutorService threads;
+  private final Set<Delivery> deliveries = ConcurrentHashMap.newKeySet();
+  private final Queue<Job> pausing = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger unsettled = new AtomicInteger();
+  private final Runnable room;
+  private volatile boolean closing;
+  private volatile boolean abandoned;
+
+  /** The application's listener, and the most messages that it gets at once. */
+  record Calling(Listener<List<Received>> listener, int batch) {}
+
+  /** A thread that calls listeners. It is no daemon: a program that listens has not ended. */
+  static final class Worker extends Thread {
+    private Worker(Runnable task, String group) {
+      super(task, "escrowmq-listener-" + group);
+      setDaemon(false);
+    }
+  }
+
+  /**
+   * Starts one thread; the others begin when messages come.
+   *
+   * @param room is told when more messages are wanted
+   */
+  Workers(Session session, Listening listening, Calling calling, Runnable room) {
+    this.session = session;
+    this.listening = listening;
+    this.calling = calling;
+    this.room = room;
+    this.workload = new Workload(listening, calling.batch());
+    ClassLoader application = Thread.currentThread().getContextClassLoader();
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            listening.threads(),
+            listening.threads(),
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(), // bounded by the workload
+            task -> {
+              Thread worker = new Worker(task, listening.selection().group());
+              worker.setContextClassLoader(application);
+              return worker;
+            },
+            (task, closed) -> task.run()); // which gives its messages back by then
+    pool.prestartCoreThread();
+    this.threads = pool;
+  }
+
+  Listening listening() {
+    return listening;
+  }
+
+  int wanted() {
+    return workload.wanted();
+  }
+
+  /** Messages and pops about which a broker is still to hear. */
+  AtomicInteger unsettled() {
+    return unsettled;
+  }
+
+  boolean isClosing() {
+    return closing;
+  }
+
+  /** True once no call of the listener may begin. */
+  boolean isAbandoned() {
+    return abandoned;
+  }
+
+  /** Has the messages of one answer worked on. Does not block. */
+  void take(List<Lease> leases, int bytes) {
+    Delivery delivery = new Delivery(leases);
+    unsettled.addAndGet(leases.size());
+    deliveries.add(delivery);
+    workload.popped(leases.size(), bytes);
+    int batch = calling.batch();
+    if (listening.isOrdered()) {
+      leases.stream()
+          .collect(Collectors.groupingBy(lease -> lease.message().queue()))
+          .values()
+          .forEach(queue -> submit(new Job(this, delivery, queue, batch)));
+      return;
+    }
+    for (int from = 0; from < leases.size(); from += batch) {
+      submit(
+          new Job(
+              this, delivery, leases.subList(from, Math.min(leases.size(), from + batch)), batch));
+    }
+  }
+
+  private void submit(Job job) {
+    int count = job.remaining();
+    workload.queued(count);
+    threads.execute(() -> {
+      job.run();
+      workload.left(count);
+      if (job.remaining() > 0) {
+        pausing.add(job);
+      }
+      room.run();
+    });
+  }
+
+  Received received(Lease lease, int failuresHere) {
+    StoredMessage message = lease.message();
+    return new Received(
+        message, 1 + message.earlierAttempts() + failuresHere, session, lease.broker());
+  }
+
+  /** Calls the listener; returns what it threw. */
+  @Nullable Throwable call(List<Received> messages, Delivery delivery) {
+    long before = System.nanoTime();
+    Throwable failure = failureOf(messages);
+    long after = System.nanoTime();
+    delivery.progressed(after);
+    workload.handled(messages.size(), after - before);
+    Listening.Selection of = listening.selection();
+    session
+        .transport()
+        .tell(events ->
+            events.handled(
+                of.topic(), of.group(), messages.size(), after - before, failure != null));
+    return failure;
+  }
+
+  private @Nullable Throwable failureOf(List<Received> messages) {
+    try {
+      calling.listener().handle(Collections.unmodifiableList(messages));
+      return null;
+    } catch (Throwable e) { // the top of a thread, as far as the application is concerned
+      return e;
+    }
+  }
+
+  /** A message of the delivery needs no renewal any more. */
+  void ended(Delivery delivery) {
+    if (delivery.endsWithOne()) {
+      deliveries.remove(delivery);
+    }
+  }
+
+  /** Renews leases and ends pauses. For the timer's thread. */
+  void care() {
+    long now = System.nanoTime();
+    deliveries.forEach(delivery -> delivery.renewIfDue(listening.leaseTime(), now));
+    for (Job job : List.copyOf(pausing)) {
+      if ((closing || job.isDue(now)) && pausing.remove(job)) {
+        submit(job);
+      }
+    }
+  }
+
+  /** No further messages are asked for. */
+  void beginToClose() {
+    closing = true;
+  }
+
+  /** True if brokers have heard of all messages by the deadline. */
+  boolean awaitSettled(long deadlineNanos) throws InterruptedException {
+    while (unsettled.get() > 0 && deadlineNanos - System.nanoTime() > 0) {
+      TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+    }
+    return unsettled.get() == 0;
+  }
+
+  /** Interrupts the listeners, and gives back what none has begun. */
+  void abandon() {
+    abandoned = true;
+    threads.shutdownNow().forEach(Runnable::run);
+    for (Job job = pausing.poll(); job != null; job = pausing.poll()) {
+      job.run();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "The listener of " + listening;
+  }
+}

@@ -1,0 +1,42 @@
+package io.escrowmq.light;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Any bytes are a frame, messages or JSON, or are refused as the parsers say; nothing else. */
+final class ParsersFuzzTest {
+
+  private static final Logger log = LoggerFactory.getLogger(ParsersFuzzTest.class);
+
+  @FuzzTest(maxDuration = "60s")
+  void anyBytes(byte[] bytes) {
+    assertThatCode(() -> readsOrRefuses(bytes)).doesNotThrowAnyException();
+  }
+
+  static void readsOrRefuses(byte[] bytes) {
+    try {
+      Frames.read(new ByteArrayInputStream(bytes));
+    } catch (IOException refused) {
+      log.debug("no frame", refused);
+    }
+    List<Runnable> others =
+        List.of(
+            () -> StoredMessage.allOf(ByteBuffer.wrap(bytes)),
+            () -> Json.parse(new String(bytes, UTF_8)));
+    for (Runnable parser : others) {
+      try {
+        parser.run();
+      } catch (IllegalArgumentException refused) {
+        log.debug("not that", refused);
+      }
+    }
+  }
+}

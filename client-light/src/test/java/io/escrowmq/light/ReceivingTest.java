@@ -1,0 +1,195 @@
+package io.escrowmq.light;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What a listener's client tells the broker, and when. */
+@Timeout(60)
+final class ReceivingTest {
+
+  private static final Listening ORDERS = Listening.to("orders", "billing").concurrency(1);
+
+  private final BlockingQueue<String> begun = new LinkedBlockingQueue<>();
+  private final Semaphore mayEnd = new Semaphore(0);
+  private ScriptedServer server;
+  private EscrowClient client;
+
+  @BeforeEach
+  void start() throws IOException {
+    server = new ScriptedServer();
+    client = EscrowClient.at(server.address()).start();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    Thread.currentThread().interrupt(); // requests that the script has left unanswered
+    client.close();
+    Thread.interrupted();
+    server.close();
+  }
+
+  private void work(Received message) throws InterruptedException {
+    begun.add(message.text());
+    mayEnd.acquire();
+  }
+
+  private static String[] lease(int generation, long invisibleMs, String... more) {
+    return Stream.concat(
+            Stream.of(
+                "popTime", "1000", "reviveQid", "" + generation, "invisibleTime", "" + invisibleMs),
+            Stream.of(more))
+        .toArray(String[]::new);
+  }
+
+  /** Answers the next pop with messages from offset 5 on. */
+  private void hand(long invisibleMs, String... bodies) throws InterruptedException {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (int i = 0; i < bodies.length; i++) {
+      all.writeBytes(ScriptedServer.message(5 + i, bodies[i]));
+    }
+    server
+        .next(Codes.POP)
+        .answer(
+            Codes.SUCCESS,
+            all.toByteArray(),
+            lease(1, invisibleMs, "startOffsetInfo", "0 0 5", "restNum", "0"));
+    server.next(Codes.NOTIFICATION);
+  }
+
+  private static Json entryOf(ScriptedServer.Asked acknowledgement) {
+    return acknowledgement.frame().json().get("acks").items().get(0);
+  }
+
+  @Test
+  void itWaitsByANotificationAndNeverInAPop() throws Exception {
+    client.listen(ORDERS, this::work);
+    ScriptedServer.Asked pop = server.next(Codes.POP);
+    pop.answer(Codes.POLLING_TIMEOUT);
+    server.next(Codes.NOTIFICATION).answer(Codes.SUCCESS, "hasMsg", "true");
+    hand(60_000, "a");
+
+    assertThat(pop.field("pollTime")).isEqualTo("0");
+    assertThat(begun.take()).isEqualTo("a");
+  }
+
+  @Test
+  void anAcknowledgementWaitsForTheReceiptOfARenewal() throws Exception {
+    client.listen(ORDERS.lease(Duration.ofSeconds(1)), this::work);
+    hand(60_000, "slow");
+    ScriptedServer.Asked renewal = server.next(Codes.CHANGE_LEASE);
+    mayEnd.release();
+    Awaitility.await().until(() -> mayEnd.availablePermits() == 0);
+    renewal.answer(Codes.SUCCESS, lease(2, 60_000));
+
+    assertThat(entryOf(server.next(Codes.ACKNOWLEDGE)).get("rq").number()).isEqualTo(2);
+  }
+
+  @Test
+  void aMessageWhoseLeaseHasEndedIsNotBegun() throws Exception {
+    Subscription subscription = client.listen(ORDERS, this::work);
+    hand(0, "too late");
+    subscription.close();
+
+    assertThat(begun).isEmpty();
+    assertThat(server.waiting()).isZero();
+  }
+
+  @Test
+  void acknowledgementsThatComeMeanwhileShareARequestWhichIsRepeated() throws Exception {
+    client.listen(ORDERS, this::work);
+    hand(60_000, "a", "b", "c", "last");
+    mayEnd.release();
+    ScriptedServer.Asked first = server.next(Codes.ACKNOWLEDGE);
+    mayEnd.release(2);
+    Awaitility.await().until(() -> begun.size() == 4);
+    first.answer(Codes.SUCCESS);
+    server.next(Codes.ACKNOWLEDGE).answer(Codes.BUSY);
+
+    Json entry = entryOf(server.next(Codes.ACKNOWLEDGE));
+    assertThat(entry.get("so").number()).isEqualTo(5);
+    assertThat(BitSet.valueOf(Base64.getDecoder().decode(entry.get("b").text())).stream())
+        .containsExactly(1, 2);
+  }
+
+  @Test
+  void closingFinishesAndAcknowledgesFirstAndTheListenerMayStillSend() throws Exception {
+    client.listen(
+        ORDERS,
+        message -> {
+          work(message);
+          client.send(Outgoing.to("invoices", "last"));
+        });
+    hand(60_000, "a");
+    assertThat(begun.take()).isEqualTo("a");
+    Thread closing = new Thread(client::close);
+    closing.start();
+    Awaitility.await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+    mayEnd.release();
+
+    server.next(Codes.SEND).stored(0);
+    ScriptedServer.Asked acknowledgement = server.next(Codes.ACKNOWLEDGE);
+    assertThat(closing.isAlive()).isTrue();
+    acknowledgement.answer(Codes.SUCCESS);
+    closing.join();
+  }
+
+  @Test
+  void aListenerMayCloseItsOwnClient() throws Exception {
+    client.listen(
+        ORDERS,
+        message -> {
+          work(message);
+          client.close();
+        });
+    hand(60_000, "stop");
+    mayEnd.release();
+    server.next(Codes.ACKNOWLEDGE).answer(Codes.SUCCESS);
+
+    Awaitility.await("its threads to end")
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(Workers.Worker.class::isInstance));
+  }
+
+  @Test
+  void aRefusalIsTroubleUntilItEnds() throws Exception {
+    Subscription subscription = client.listen(ORDERS, this::work);
+    server.next(Codes.POP).answer(16);
+    ScriptedServer.Asked again = server.next(Codes.POP);
+    assertThat(subscription.trouble().orElseThrow())
+        .hasMessageContainingAll("billing", "orders", "code 16");
+
+    again.answer(Codes.POLLING_TIMEOUT);
+    server.next(Codes.NOTIFICATION);
+    assertThat(subscription.trouble()).isEmpty();
+  }
+
+  @Test
+  void asManyAreWantedAsTheListenerFinishesInASecond() {
+    Workload load = new Workload(ORDERS.concurrency(4), 1);
+    assertThat(load.wanted()).as("before anything is known").isEqualTo(4);
+
+    load.handled(1, TimeUnit.MILLISECONDS.toNanos(100));
+    assertThat(load.wanted()).isEqualTo(40);
+    load.queued(21);
+    assertThat(load.wanted()).as("more than half is there").isZero();
+    load.left(21);
+    load.popped(2, 8 << 20);
+    assertThat(load.wanted()).as("of 4 MiB each").isEqualTo(8);
+  }
+}

@@ -1,0 +1,179 @@
+package io.escrowmq.light;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A name server and a broker on one port, which answers what the test tells it to. Greetings and
+ * routes are answered at once, unless it is silent; other requests wait for the test.
+ */
+final class ScriptedServer implements AutoCloseable {
+
+  private static final long PATIENCE_SECONDS = 30;
+
+  private final ServerSocket port;
+  private final List<Socket> connections = new CopyOnWriteArrayList<>();
+  private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
+  private volatile Map<String, ScriptedServer> route = Map.of("a", this);
+  private volatile boolean silent;
+
+  /** A request, and the connection that it came on. */
+  record Asked(Frame frame, Socket from) {
+
+    String field(String name) {
+      return frame.field(name);
+    }
+
+    String text() {
+      return UTF_8.decode(frame.body().duplicate()).toString();
+    }
+
+    void answer(int code, String... fields) {
+      answer(code, new byte[0], fields);
+    }
+
+    void answer(int code, byte[] body, String... fields) {
+      ByteBuffer head =
+          Frames.head(code, frame.opaque(), Frame.ANSWER, List.of(fields), body.length);
+      synchronized (from) {
+        try {
+          from.getOutputStream()
+              .write(
+                  ByteBuffer.allocate(head.remaining() + body.length).put(head).put(body).array());
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    }
+
+    void stored(long offset) {
+      answer(Codes.SUCCESS, "queueId", "0", "queueOffset", Long.toString(offset));
+    }
+
+    void hangUp() throws IOException {
+      from.close();
+    }
+  }
+
+  ScriptedServer() throws IOException {
+    port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    Transport.daemons("scripted").newThread(this::accept).start();
+  }
+
+  String address() {
+    return "127.0.0.1:" + port.getLocalPort();
+  }
+
+  /** Every topic has two queues on each of these, by their names. */
+  void routesTo(Map<String, ScriptedServer> brokers) {
+    route = brokers;
+  }
+
+  /** As a paused process: it takes connections, and says nothing. */
+  void silent(boolean paused) {
+    silent = paused;
+  }
+
+  /** The next request that is no greeting and no question for a route. */
+  Asked next() throws InterruptedException {
+    return Objects.requireNonNull(
+        asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "nothing was asked");
+  }
+
+  Asked next(int code) throws InterruptedException {
+    Asked next = next();
+    assertThat(next.frame().code()).isEqualTo(code);
+    return next;
+  }
+
+  /** Requests that the test has not taken yet. */
+  int waiting() {
+    return asked.size();
+  }
+
+  private void accept() {
+    untilClosed(() -> {
+      Socket connection = port.accept();
+      connections.add(connection);
+      connection.setTcpNoDelay(true);
+      InputStream in = new BufferedInputStream(connection.getInputStream());
+      Runnable reader = () -> untilClosed(() -> take(new Asked(Frames.read(in), connection)));
+      Transport.daemons("scripted").newThread(reader).start();
+    });
+  }
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private static void untilClosed(Step step) {
+    try {
+      while (true) {
+        step.run();
+      }
+    } catch (IOException | UncheckedIOException closed) {
+      LoggerFactory.getLogger(ScriptedServer.class).debug("A socket has ended", closed);
+    }
+  }
+
+  private void take(Asked request) {
+    int code = request.frame().code();
+    if (code != Codes.ROUTE && code != Codes.HEARTBEAT && code != Codes.UNREGISTER) {
+      asked.add(request);
+    } else if (!silent) {
+      request.answer(Codes.SUCCESS, routeAsJson().getBytes(UTF_8));
+    }
+  }
+
+  private String routeAsJson() {
+    List<String> brokers = new ArrayList<>();
+    List<String> queues = new ArrayList<>();
+    route.forEach((name, server) -> {
+      brokers.add(
+          "{'brokerName':'%s','cluster':'c','brokerAddrs':{0:'%s'}}"
+              .formatted(name, server.address()));
+      queues.add(
+          "{'brokerName':'%s','perm':6,'readQueueNums':2,'writeQueueNums':2}".formatted(name));
+    });
+    return "{'brokerDatas':%s,'queueDatas':%s}".formatted(brokers, queues).replace('\'', '"');
+  }
+
+  /** A stored message of queue 0, as a pop brings it. */
+  static byte[] message(long offset, String body) {
+    byte[] bytes = body.getBytes(UTF_8);
+    ByteBuffer out = ByteBuffer.allocate(92 + bytes.length);
+    out.putInt(out.capacity()).putInt(0xDAA320A7).putLong(20, offset).position(84);
+    return out.putInt(bytes.length)
+        .put(bytes)
+        .put((byte) 1)
+        .put((byte) 't')
+        .putShort((short) 0)
+        .array();
+  }
+
+  @Override
+  public void close() throws IOException {
+    port.close();
+    for (Socket connection : connections) {
+      connection.close();
+    }
+  }
+}

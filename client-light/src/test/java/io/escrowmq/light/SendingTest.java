@@ -1,0 +1,339 @@
+package io.escrowmq.light;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What a sender does when an answer is late, is missing, or says no. */
+@Timeout(60)
+final class SendingTest {
+
+  private static final Outgoing ORDER = Outgoing.to("orders", "one coffee");
+
+  private ScriptedServer server;
+  private ScriptedServer other;
+  private EscrowClient client;
+
+  @BeforeEach
+  void start() throws IOException {
+    server = new ScriptedServer();
+    other = new ScriptedServer();
+    client = EscrowClient.at(server.address()).start();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    client.close();
+    server.close();
+    other.close();
+  }
+
+  private static ClientException failureOf(CompletableFuture<?> send) {
+    return Futures.failureOf(
+        Objects.requireNonNull(send.handle((sent, failure) -> failure).join(), "it succeeded"));
+  }
+
+  private EscrowClient impatient(String servers) {
+    return EscrowClient.at(servers).timeout(Duration.ofMillis(1_200)).start();
+  }
+
+  /** The one of the two that gets the next request. */
+  private ScriptedServer chosen() {
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> server.waiting() + other.waiting() > 0);
+    return server.waiting() > 0 ? server : other;
+  }
+
+  @Test
+  void afterALostConnectionTheSameBrokerGetsTheSameMessageAsARepetition() throws Exception {
+    server.routesTo(Map.of("a", server, "b", other));
+    CompletableFuture<Sent> sent = client.sendAsync(ORDER);
+    ScriptedServer broker = chosen();
+    ScriptedServer.Asked first = broker.next();
+    first.hangUp();
+    ScriptedServer.Asked second = broker.next();
+    second.stored(7);
+
+    assertThat(sent.join().offset()).isEqualTo(7);
+    assertThat(first.field("repeated")).isEqualTo("false");
+    assertThat(second.field("repeated")).isEqualTo("true");
+    assertThat(second.field("properties"))
+        .isEqualTo(first.field("properties"))
+        .contains(sent.join().id());
+    assertThat(second.field("bornTimestamp")).isEqualTo(first.field("bornTimestamp"));
+    assertThat(server.waiting() + other.waiting()).isZero();
+  }
+
+  @Test
+  void aRefusalThatLeavesTheOutcomeOpenBindsToTheBrokerToo() throws Exception {
+    server.routesTo(Map.of("a", server, "b", other));
+    CompletableFuture<Sent> sent = client.sendAsync(ORDER);
+    ScriptedServer broker = chosen();
+    broker.next().answer(Codes.NOT_SERVING);
+    broker.next().answer(Codes.BUSY);
+    ScriptedServer.Asked third = broker.next();
+    third.stored(0);
+
+    assertThat(third.field("repeated")).isEqualTo("true");
+    assertThat(sent.join().broker()).isEqualTo(broker.equals(server) ? "a" : "b");
+  }
+
+  @Test
+  void whatSurelyWasNotStoredGoesToAnotherBroker() throws Exception {
+    server.routesTo(Map.of("a", server, "b", other));
+    CompletableFuture<Sent> sent = client.sendAsync(ORDER);
+    ScriptedServer full = chosen();
+    while (chosen().equals(full)) {
+      full.next().answer(Codes.NOT_SERVING, "stored", "false");
+    }
+    ScriptedServer.Asked elsewhere = chosen().next();
+    elsewhere.stored(3);
+
+    assertThat(elsewhere.field("repeated")).isEqualTo("false");
+    assertThat(sent.join().offset()).isEqualTo(3);
+  }
+
+  @Test
+  void aBrokerThatFallsSilentIsFollowedToItsNewServer() throws Exception {
+    CompletableFuture<Sent> sent = client.sendAsync(ORDER);
+    server.next(Codes.SEND);
+    server.routesTo(Map.of("a", other));
+    ScriptedServer.Asked again = other.next();
+    again.stored(1);
+
+    assertThat(again.field("repeated")).isEqualTo("true");
+    assertThat(sent.join().broker()).isEqualTo("a");
+  }
+
+  @Test
+  void aTryDoesNotUseUpTheTimeOut() throws Exception {
+    try (EscrowClient own = EscrowClient.at(other.address()).start()) {
+      other.routesTo(Map.of("a", server));
+      CompletableFuture<Sent> sent = own.sendAsync(ORDER);
+      ScriptedServer.Asked unanswered = server.next();
+      ScriptedServer.Asked again = server.next();
+      again.stored(1);
+
+      assertThat(again.from()).as("a new connection").isNotEqualTo(unanswered.from());
+      assertThat(sent.join().offset()).isOne();
+    }
+  }
+
+  @Test
+  void aRefusalIsFinalAndChangesNothingUnlessAnEarlierTryMayHave() throws Exception {
+    CompletableFuture<Sent> refused = client.sendAsync(ORDER);
+    server.next().answer(16);
+    assertThat(failureOf(refused).kind()).isEqualTo(ClientException.Kind.REFUSED);
+
+    CompletableFuture<Sent> doubtful = client.sendAsync(ORDER);
+    server.next().hangUp();
+    server.next().answer(16);
+    assertThat(failureOf(doubtful).kind()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
+    assertThat(failureOf(doubtful)).hasMessageContainingAll("orders", server.address(), "code 16");
+  }
+
+  @Test
+  void withoutAnAnswerTheOutcomeIsUnknown() {
+    try (EscrowClient own = impatient(server.address())) {
+      assertThat(failureOf(own.sendAsync(ORDER)).kind())
+          .isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
+    }
+  }
+
+  @Test
+  void aPausedBrokerGetsNothingSoNothingIsInDoubt() {
+    other.silent(true);
+    server.routesTo(Map.of("a", other));
+    try (EscrowClient own = impatient(server.address())) {
+      assertThat(failureOf(own.sendAsync(ORDER)).kind())
+          .isEqualTo(ClientException.Kind.UNAVAILABLE);
+      assertThat(other.waiting()).isZero();
+    }
+  }
+
+  @Test
+  void aNameServerThatIsAwayIsPassedOverAndNamedIfThereIsNoOther() throws Exception {
+    other.close();
+    try (EscrowClient both =
+            EscrowClient.at(other.address() + " , " + server.address() + ";").start();
+        EscrowClient lonely = impatient(other.address())) {
+      CompletableFuture<Sent> sent = both.sendAsync(ORDER);
+      server.next().stored(5);
+
+      assertThat(sent.join().offset()).isEqualTo(5);
+      assertThatThrownBy(() -> lonely.send(ORDER))
+          .isInstanceOfSatisfying(
+              ClientException.class,
+              failure -> assertThat(failure.kind()).isEqualTo(ClientException.Kind.UNAVAILABLE))
+          .hasMessageContainingAll(other.address(), "refused");
+    }
+  }
+
+  @Test
+  void oneMessageOfAnOrderingKeyIsUnansweredAtATime() throws Exception {
+    List<CompletableFuture<Sent>> all = new ArrayList<>();
+    for (String body : List.of("1", "2")) {
+      all.add(client.sendAsync(Outgoing.to("orders", body).orderedBy("ann")));
+    }
+    ScriptedServer.Asked first = server.next();
+    all.add(client.sendAsync(Outgoing.to("orders", "of bob").orderedBy("bob")));
+    ScriptedServer.Asked unrelated = server.next();
+    unrelated.stored(0);
+    first.answer(Codes.BUSY);
+    ScriptedServer.Asked again = server.next();
+    again.stored(0);
+    ScriptedServer.Asked second = server.next();
+    second.stored(1);
+
+    assertThat(Stream.of(first, unrelated, again, second).map(ScriptedServer.Asked::text))
+        .containsExactly("1", "of bob", "1", "2");
+    assertThat(second.field("queueId")).isEqualTo("" + Math.abs("ann".hashCode() % 2));
+    all.forEach(CompletableFuture::join);
+  }
+
+  @Test
+  void memoryIsBoundedAndNothingOvertakesAMessageThatFailed() throws Exception {
+    Outgoing ordered = ORDER.orderedBy("ann");
+    List<CompletableFuture<Sent>> all =
+        Stream.generate(() -> client.sendAsync(ordered)).limit(8_193).toList();
+    assertThat(failureOf(all.get(8_192)).kind()).isEqualTo(ClientException.Kind.BUSY);
+
+    server.next().answer(16);
+    assertThat(failureOf(all.get(8_191))).hasMessageContaining("an earlier one");
+    assertThat(server.waiting()).isZero();
+
+    CompletableFuture<Sent> afterwards = client.sendAsync(ordered);
+    server.next().stored(0);
+    assertThat(afterwards.join().offset()).isZero();
+  }
+
+  @Test
+  void aCallbackThatWaitsHoldsUpNoAnswer() throws Exception {
+    CompletableFuture<Sent> second =
+        client.sendAsync(ORDER).thenApply(first -> client.send(Outgoing.to("orders", "more")));
+    server.next().stored(0);
+    server.next().stored(1);
+
+    assertThat(second.join().offset()).isOne();
+  }
+
+  @Test
+  void anInterruptedSenderLeavesTheConnectionToTheOthers() throws Exception {
+    CompletableFuture<ClientException.Kind> told = new CompletableFuture<>();
+    Thread sender =
+        new Thread(() -> {
+          try {
+            client.send(ORDER);
+          } catch (ClientException e) {
+            told.complete(Thread.currentThread().isInterrupted() ? e.kind() : null);
+          }
+        });
+    sender.start();
+    ScriptedServer.Asked first = server.next();
+    sender.interrupt();
+    assertThat(told.join()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
+
+    CompletableFuture<Sent> next = client.sendAsync(ORDER);
+    ScriptedServer.Asked second = server.next();
+    first.stored(0);
+    second.stored(1);
+    assertThat(second.from()).isEqualTo(first.from());
+    assertThat(next.join().offset()).isOne();
+  }
+
+  @Test
+  void eachOfSeveralHasItsOwnOutcome() throws Exception {
+    CompletableFuture<List<CompletableFuture<Sent>>> ended =
+        CompletableFuture.supplyAsync(() ->
+            client.sendEach(List.of(Outgoing.to("orders", "good"), Outgoing.to("orders", "bad"))));
+    for (ScriptedServer.Asked one : List.of(server.next(), server.next())) {
+      one.answer(
+          one.text().equals("good") ? Codes.SUCCESS : 13, "queueId", "1", "queueOffset", "4");
+    }
+
+    assertThat(ended.join().get(0).join().queue()).isOne();
+    assertThat(failureOf(ended.join().get(1)).kind()).isEqualTo(ClientException.Kind.REFUSED);
+  }
+
+  @Test
+  void closingWaitsForWhatIsUnanswered() throws Exception {
+    CompletableFuture<Sent> sent = client.sendAsync(ORDER);
+    ScriptedServer.Asked asked = server.next();
+    Thread closing = new Thread(client::close);
+    closing.start();
+    Awaitility.await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+
+    assertThatThrownBy(() -> client.send(ORDER)).isInstanceOf(IllegalStateException.class);
+    asked.stored(2);
+    closing.join();
+    assertThat(sent.join().offset()).isEqualTo(2);
+  }
+
+  @Test
+  void closingInAHurryFailsWhatIsUnanswered() throws Exception {
+    CompletableFuture<Sent> sent = client.sendAsync(ORDER);
+    server.next(Codes.SEND);
+    Thread.currentThread().interrupt();
+    client.close();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(failureOf(sent).kind()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
+  }
+
+  @Test
+  void messagesOfATransactionTravelTogetherAndItsCommitNamesThem() throws Exception {
+    try (EscrowClient own =
+        EscrowClient.at(server.address()).transactions("shop", key -> Outcome.UNKNOWN).start()) {
+      Transaction transaction = own.begin("t-1");
+      CompletableFuture<Void> done =
+          CompletableFuture.runAsync(() -> {
+            transaction.sendAll(List.of(ORDER, ORDER, ORDER));
+            transaction.commit();
+          });
+      for (ScriptedServer.Asked add : List.of(server.next(), server.next(), server.next())) {
+        assertThat(add.field("transactionKey")).isEqualTo("t-1");
+        add.answer(Codes.SUCCESS, "transactionId", "x");
+      }
+      server.next(Codes.DECIDE_TRANSACTION).hangUp();
+      ScriptedServer.Asked commit = server.next(Codes.DECIDE_TRANSACTION);
+      commit.answer(Codes.TRANSACTION_CONFLICT);
+
+      assertThat(commit.field("messages")).isEqualTo("0-2");
+      assertThat(failureOf(done).kind()).isEqualTo(ClientException.Kind.CONFLICT);
+    }
+  }
+
+  @Test
+  void aTransactionThatLacksAMessageCannotCommit() throws Exception {
+    try (EscrowClient own =
+        EscrowClient.at(server.address()).transactions("shop", key -> Outcome.UNKNOWN).start()) {
+      Transaction transaction = own.begin("t-1");
+      CompletableFuture<Void> added = CompletableFuture.runAsync(() -> transaction.send(ORDER));
+      server.next().answer(Codes.SYSTEM_ERROR);
+      assertThat(failureOf(added).kind()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
+      assertThatThrownBy(transaction::commit).hasMessageContaining("can only be rolled back");
+
+      CompletableFuture<Void> ended = CompletableFuture.runAsync(transaction::rollback);
+      server.next(Codes.OPEN_TRANSACTION).answer(Codes.SUCCESS, "transactionId", "x");
+      ScriptedServer.Asked decision = server.next();
+      decision.answer(Codes.SUCCESS);
+      ended.join();
+      assertThat(decision.field("decision")).isEqualTo("ROLLBACK");
+    }
+    assertThatThrownBy(() -> client.begin("t-2")).hasMessageContaining("transactions(group");
+  }
+}

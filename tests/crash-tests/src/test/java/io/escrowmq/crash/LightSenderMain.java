@@ -1,0 +1,54 @@
+package io.escrowmq.crash;
+
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Outgoing;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/**
+ * A light client in a process that is killed. It sends numbered messages with idempotency keys,
+ * from the number in its second argument on, and prints up to which number all are stored.
+ */
+final class LightSenderMain {
+
+  private static final int AT_ONCE = 8;
+
+  private LightSenderMain() {}
+
+  public static void main(String[] arguments) {
+    Thread.ofPlatform().daemon().start(LightSenderMain::endWithTheTest);
+    EscrowClient client = EscrowClient.at(arguments[0]).timeout(Duration.ofMinutes(5)).start();
+    for (int next = Integer.parseInt(arguments[1]); ; next += AT_ONCE) {
+      client
+          .sendEach(
+              IntStream.range(next, next + AT_ONCE).mapToObj(LightSenderMain::message).toList())
+          .forEach(CompletableFuture::join);
+      System.out.println(next + AT_ONCE);
+      LockSupport.parkNanos(LightCampaign.PAUSE.toNanos());
+    }
+  }
+
+  static String keyOf(int number) {
+    return "process-" + number;
+  }
+
+  private static Outgoing message(int number) {
+    return Outgoing.to(MixedLoad.PLAIN, keyOf(number))
+        .key(keyOf(number))
+        .idempotencyKey(keyOf(number));
+  }
+
+  private static void endWithTheTest() {
+    try {
+      System.in.readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      Runtime.getRuntime().halt(0);
+    }
+  }
+}
