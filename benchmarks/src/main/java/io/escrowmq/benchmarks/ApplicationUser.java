@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.light.EscrowClient;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
@@ -45,6 +46,11 @@ final class ApplicationUser {
       admin.shutdown();
     }
     return hook("bench", "bench-secret");
+  }
+
+  /** A light client as that user. */
+  static EscrowClient.Builder of(EscrowClient.Builder client) {
+    return client.user("bench", "bench-secret");
   }
 
   @SuppressWarnings("deprecation") // In favour of mqadmin's library, for two calls.

@@ -22,7 +22,7 @@ public final class Bench {
       usage: ./mq bench <what> [--dir DIR] [--seconds N] [--address HOST:PORT] [--log-gb N]
 
         engine   an engine alone, against the raw disk, RocksDB or database in the same run
-        client   sends, transactional sends and drain through the official client
+        client   the light client in turns with the official one; then sends, transactional sends and drain through the official client
         cluster  sends to three servers that replicate and to one server, and what each costs the processor
         transactions  transactional sends in turns with plain ones, and both with RocketMQ's if it is there
         http     sends over HTTP in turns with those of the remoting protocol, over as many connections
@@ -45,13 +45,14 @@ public final class Bench {
         --jdbc-url URL       engine: the PostgreSQL or MariaDB to measure, soak: the PostgreSQL (default: a throw-away one); keeps tables in its schema
         --pending N          delay: messages that wait for hours meanwhile (default 1000000)
         --rate N             delay, light: messages due a second (default 10000, light: 1000)
-        --turns N            transactions, light, http: how often each is measured (default 5)
+        --turns N            client, transactions, light, http: how often each is measured (default 5; client: 3)
         --clients N          light: connected consumers for whom there is no message (default 2000)
         --tls no             light: clients do not encrypt, as they do if they are not told otherwise
         --threads N,M        transactions, cluster, http: how many threads send (default 16,64; cluster: 64,1024; http: 64)
         --rocketmq DIR       client, transactions, delay, light: then measure Apache RocketMQ too; DIR holds the jars of its name server,
                              broker and proxy
         --what A,B           growth: only some of topics, queues, groups, members, key, keys, open-transactions, transactions, backlog
+                             client: only both (the first part) or official (the second)
         --n N                growth: how many at first, then 10 and 100 times as many (default: others for each; queues: at most 40)
         --log-gb N           start: size of the log before the SIGKILL (default 10)
         --secured yes        client, transactions, delay: our server asks its clients who they are, and they sign

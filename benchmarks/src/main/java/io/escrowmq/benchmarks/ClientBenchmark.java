@@ -16,12 +16,24 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.common.message.Message;
 
-/** What an application sees through the official client on the same machine. */
+/**
+ * What an application sees on the same machine: through both clients, then more through the
+ * official one.
+ */
 record ClientBenchmark(Setup setup) {
 
   private static final int BATCH = 32;
 
   void run() throws Exception {
+    if (!setup.option("what", "").equals("official")) {
+      new Contenders(setup).measureOurs(target -> new BothClientsBenchmark(setup, target).run());
+    }
+    if (!setup.option("what", "").equals("both")) {
+      official();
+    }
+  }
+
+  private void official() throws Exception {
     List<Map<String, Double>> rates = new ArrayList<>();
     new Contenders(setup).measure(target -> rates.add(measureAll(target)));
     if (rates.size() > 1) {

@@ -34,15 +34,20 @@ record Contenders(
 
   /** Measures one after the other: the server that runs already, or ours and then RocketMQ. */
   void measure(Measuring measuring) throws Exception {
+    measureOurs(measuring);
+    if (hasRocketMq() && !setup.options().containsKey("address")) {
+      withRocketMq(measuring);
+    }
+  }
+
+  /** The same without RocketMQ. */
+  void measureOurs(Measuring measuring) throws Exception {
     String address = setup.options().get("address");
     if (address != null) {
       measuring.on(new Target("the server at " + address, address, "", Optional.empty(), null));
       return;
     }
     withOurs(measuring);
-    if (hasRocketMq()) {
-      withRocketMq(measuring);
-    }
   }
 
   /** A measurement of servers that run at the same time, ours first. */

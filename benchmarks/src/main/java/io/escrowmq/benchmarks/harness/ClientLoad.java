@@ -48,12 +48,19 @@ public record ClientLoad(Duration length, double perSecond) {
   }
 
   public Measurement measure(int threads, Operation operation) throws Exception {
+    return measure(Thread.ofPlatform().daemon(), threads, operation);
+  }
+
+  /** The same on threads of another kind. */
+  public Measurement measure(Thread.Builder kind, int threads, Operation operation)
+      throws Exception {
     Histogram latency = new ConcurrentHistogram(3);
     AtomicLong messages = new AtomicLong();
     long start = System.nanoTime();
     long end = start + length.toNanos();
     long interval = isPaced() ? (long) (threads * 1e9 / perSecond) : 0;
     inThreads(
+        kind,
         threads,
         (thread, goesOn) -> {
           long due = isPaced() ? start + thread * interval / threads : System.nanoTime();
@@ -78,20 +85,22 @@ public record ClientLoad(Duration length, double perSecond) {
 
   /** Returns when all threads have ended; throws what the first one of them threw. */
   public static void inThreads(int number, Work work) throws Exception {
+    inThreads(Thread.ofPlatform().daemon(), number, work);
+  }
+
+  private static void inThreads(Thread.Builder kind, int number, Work work) throws Exception {
     Queue<Exception> failures = new ConcurrentLinkedQueue<>();
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < number; i++) {
       int thread = i;
       threads.add(
-          Thread.ofPlatform()
-              .daemon()
-              .start(() -> {
-                try {
-                  work.perform(thread, failures::isEmpty);
-                } catch (Exception e) {
-                  failures.add(e);
-                }
-              }));
+          kind.start(() -> {
+            try {
+              work.perform(thread, failures::isEmpty);
+            } catch (Exception e) {
+              failures.add(e);
+            }
+          }));
     }
     for (Thread thread : threads) {
       thread.join();

@@ -1,0 +1,187 @@
+package io.escrowmq.benchmarks;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.escrowmq.benchmarks.harness.ClientLoad;
+import io.escrowmq.benchmarks.harness.Measurement;
+import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Target;
+import io.escrowmq.benchmarks.harness.Turns;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.HdrHistogram.Histogram;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+
+/** The official client and the light one in turns, in one JVM and on one server. */
+record BothClientsBenchmark(Setup setup, Target target) {
+
+  private static final int BACKLOG = 200_000;
+  private static final int AT_ONCE = 256;
+
+  /** Before those that count: the official client takes that long to be compiled. */
+  private static final int WARM_UP_TURNS = 2;
+
+  private static final OperatingSystemMXBean SYSTEM =
+      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+
+  /** The turns of one client, with what they cost. */
+  private final class Side {
+    private final Callable<Measurement> turn;
+    private final Turns turns = new Turns();
+    private Duration client = Duration.ZERO;
+    private Duration server = Duration.ZERO;
+
+    Side(Callable<Measurement> turn) {
+      this.turn = turn;
+    }
+
+    void measure(int number) throws Exception {
+      long clientBefore = SYSTEM.getProcessCpuTime();
+      Duration serverBefore = target.cpu();
+      turns.add(number, turn.call());
+      if (number >= 0) {
+        client = client.plusNanos(SYSTEM.getProcessCpuTime() - clientBefore);
+        server = server.plus(target.cpu().minus(serverBefore));
+      }
+    }
+
+    double[] figures() {
+      Measurement all = turns.sum();
+      return new double[] {all.perSecond(), all.micros(client), all.micros(server)};
+    }
+  }
+
+  void run() throws Exception {
+    setup.print(
+        "%nboth clients in turns against %s; processor time in us for a message of 1 KiB%n",
+        target.name());
+    setup.print("%-34s %-17s %10s %8s %8s%n", "", "", "a second", "client", "server");
+    String topic = "both-" + System.nanoTime();
+    EscrowClient.Builder settings = EscrowClient.at(target.nameServer());
+    try (OfficialProducers official = new OfficialProducers(target);
+        EscrowClient light =
+            (target.signing() == null ? settings : ApplicationUser.of(settings)).start()) {
+      official.create(topic);
+      ClientLoad.Operation theirs = () -> official.send(topic);
+      ClientLoad.Operation ours =
+          () -> {
+            light.send(message(topic));
+            return 1;
+          };
+      sends("1,000 virtual threads", Thread.ofVirtual(), 1_000, theirs, ours);
+      sends("64 threads", Thread.ofPlatform().daemon(), 64, theirs, ours);
+      sends("1 thread", Thread.ofPlatform().daemon(), 1, theirs, ours);
+      String backlog = topic + "-backlog";
+      long stored = official.create(backlog) + BACKLOG;
+      light
+          .sendEach(Collections.nCopies(BACKLOG, message(backlog)))
+          .forEach(CompletableFuture::join);
+      compare(
+          "receiving, as each likes it",
+          () -> push(backlog, stored),
+          () -> listen(light, backlog, stored));
+    }
+  }
+
+  private static Outgoing message(String topic) {
+    return Outgoing.to(topic, new byte[OfficialProducers.BODY_BYTES]).tag("tag");
+  }
+
+  private void sends(
+      String who,
+      Thread.Builder kind,
+      int threads,
+      ClientLoad.Operation official,
+      ClientLoad.Operation light)
+      throws Exception {
+    ClientLoad load = new ClientLoad(setup.length().dividedBy(2));
+    compare(
+        "sync send, " + who,
+        () -> load.measure(kind, threads, official),
+        () -> load.measure(kind, threads, light));
+  }
+
+  private void compare(String what, Callable<Measurement> official, Callable<Measurement> light)
+      throws Exception {
+    List<Side> sides = List.of(new Side(official), new Side(light));
+    for (int turn = -WARM_UP_TURNS; turn < setup.number("turns", 3); turn++) {
+      for (Side side : sides) {
+        side.measure(turn);
+      }
+    }
+    double[] theirs = sides.getFirst().figures();
+    double[] ours = sides.getLast().figures();
+    String row = "%-34s %-17s %,10.0f %8.1f %8.1f%n";
+    setup.print(row, what, "official", theirs[0], theirs[1], theirs[2]);
+    setup.print(row, "", "light", ours[0], ours[1], ours[2]);
+    setup.print(
+        "%-34s %-17s %10.2f %8.2f %8.2f%n",
+        "", "light / official", ours[0] / theirs[0], ours[1] / theirs[1], ours[2] / theirs[2]);
+  }
+
+  private Measurement push(String topic, long stored) throws Exception {
+    Backlog backlog = new Backlog(stored);
+    DefaultMQPushConsumer consumer =
+        target.consumer(topic, messages -> backlog.got(messages.size()));
+    try {
+      return backlog.await();
+    } finally {
+      consumer.shutdown();
+    }
+  }
+
+  /** Copies the bodies, as the official client does; closing waits for the acknowledgements. */
+  private static Measurement listen(EscrowClient light, String topic, long stored)
+      throws InterruptedException {
+    Backlog backlog = new Backlog(stored);
+    try (var _ =
+        light.listen(
+            Listening.to(topic, "bench-consumer-" + System.nanoTime()),
+            AT_ONCE,
+            messages -> {
+              messages.forEach(Received::body);
+              backlog.got(messages.size());
+            })) {
+      return backlog.await();
+    }
+  }
+
+  /** Messages that are there, counted from the first one that arrives. */
+  private static final class Backlog {
+    private final long stored;
+    private final AtomicLong received = new AtomicLong();
+    private final AtomicLong firstNanos = new AtomicLong();
+    private final CountDownLatch all = new CountDownLatch(1);
+
+    Backlog(long stored) {
+      this.stored = stored;
+    }
+
+    void got(int messages) {
+      firstNanos.compareAndSet(0, System.nanoTime());
+      if (received.addAndGet(messages) >= stored) {
+        all.countDown();
+      }
+    }
+
+    Measurement await() throws InterruptedException {
+      if (!all.await(5, TimeUnit.MINUTES)) {
+        throw new IllegalStateException("only " + received + " of " + stored + " messages came");
+      }
+      long nanos = System.nanoTime() - firstNanos.get();
+      return new Measurement(
+          stored, stored * OfficialProducers.BODY_BYTES, nanos, new Histogram(3));
+    }
+  }
+}
