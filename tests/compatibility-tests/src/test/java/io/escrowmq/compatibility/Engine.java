@@ -3,6 +3,7 @@ package io.escrowmq.compatibility;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Where a store is kept, and the settings of a server that uses it. */
 enum Engine {
@@ -10,6 +11,7 @@ enum Engine {
   ROCKSDB("rocksdb"),
   H2("jdbc"),
   POSTGRESQL("jdbc"),
+  POSTGRESQL_PLAIN("jdbc"),
   RAFT("raft");
 
   static final String USER = "admin";
@@ -42,9 +44,18 @@ enum Engine {
     this.type = type;
   }
 
-  /** Also the name of its packed store. */
+  /** The one that a store is named after. */
+  static Engine titled(String title) {
+    return valueOf(title.toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+
+  /** Also the name of its packed store, and on PostgreSQL that of its dialect. */
   String title() {
-    return name().toLowerCase(java.util.Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  boolean isOnPostgres() {
+    return this == POSTGRESQL || this == POSTGRESQL_PLAIN;
   }
 
   /**
@@ -60,6 +71,11 @@ enum Engine {
       case COMMITLOG, ROCKSDB -> {}
       case H2 -> settings.add("--escrowmq.storage.jdbc.url=jdbc:h2:file:" + data.resolve("h2"));
       case POSTGRESQL -> settings.add("--escrowmq.storage.jdbc.url=" + postgres);
+      case POSTGRESQL_PLAIN -> {
+        settings.add("--escrowmq.storage.jdbc.url=" + postgres);
+        settings.add("--escrowmq.storage.jdbc.dialect=" + title());
+        settings.add("--escrowmq.cluster.shards=1"); // so that the tables of shards are there too
+      }
       case RAFT -> {
         settings.add("--escrowmq.storage.raft.members=" + MEMBER);
         settings.add("--escrowmq.cluster.shards=1");
@@ -73,6 +89,11 @@ enum Engine {
 
   /** The database of the applications: the store's own, or an H2 file beside the store. */
   String intakeUrl(Path data, String postgres) {
-    return this == POSTGRESQL ? postgres : "jdbc:h2:file:" + data.resolve("applications");
+    return switch (this) {
+      case POSTGRESQL -> postgres;
+      // On PostgreSQL itself only the tables of a shard say that the dialect is the plain one.
+      case POSTGRESQL_PLAIN -> postgres.replace("currentSchema=mq", "currentSchema=mq_0");
+      case COMMITLOG, ROCKSDB, H2, RAFT -> "jdbc:h2:file:" + data.resolve("applications");
+    };
   }
 }

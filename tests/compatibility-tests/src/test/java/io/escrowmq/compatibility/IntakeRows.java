@@ -19,12 +19,12 @@ final class IntakeRows {
   IntakeRows(Engine engine, String url) {
     this.engine = engine;
     // The user that a server takes where the settings name none.
-    this.url = engine == Engine.POSTGRESQL ? url : url + ";USER=sa";
+    this.url = engine.isOnPostgres() ? url : url + ";USER=sa";
   }
 
   /** The tables and functions, as the server of this jar makes them. */
   void create(Path jar) throws SQLException {
-    String vendor = engine == Engine.POSTGRESQL ? "postgresql" : "h2";
+    String vendor = engine.isOnPostgres() ? engine.title() : "h2";
     run(
         ServerCommand.run(
             jar, "intake", "ddl", "--vendor", vendor, "--schema", Engine.INTAKE_SCHEMA));
@@ -37,7 +37,7 @@ final class IntakeRows {
     }
   }
 
-  /** Leaves a message, on PostgreSQL through the function. */
+  /** Leaves a message, through the function where there is one. */
   void leave(String body) throws SQLException {
     String sql =
         engine == Engine.POSTGRESQL
@@ -56,7 +56,7 @@ final class IntakeRows {
   void leaveWrong() throws SQLException {
     run(
         "insert into \"apps\".escrow_intake (topic, body, deliver_at_ms) values ('enqueued', "
-            + (engine == Engine.POSTGRESQL ? "'\\x00'" : "x'00'")
+            + (engine.isOnPostgres() ? "'\\x00'" : "x'00'")
             + ", "
             + NEVER
             + ")");

@@ -11,10 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Writes the stores that {@link StoredDataTest} opens, with the server of a given jar. Not part of
@@ -28,15 +29,21 @@ import org.junit.jupiter.params.provider.EnumSource;
  * time is due on whatever machine opens it.
  *
  * <p>On PostgreSQL it takes {@code pg_dump} in the release of the server, or an older server that
- * {@code -Dstores.postgres} names with a URL of its empty schema {@code mq}.
+ * {@code -Dstores.postgres} names with a URL of its empty schema {@code mq}. That holds one store:
+ * {@code -Dstores.engine=postgresql-plain} writes only that of one engine.
  */
 final class StoreWriter {
   private static final Path RESOURCES = Path.of("src", "test", "resources", "stores");
 
+  static Stream<Engine> engines() {
+    String wanted = System.getProperty("stores.engine", "");
+    return wanted.isEmpty() ? Stream.of(Engine.values()) : Stream.of(Engine.titled(wanted));
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("engines")
   void write(Engine engine, @TempDir Path scratch) throws Exception {
-    if (engine != Engine.POSTGRESQL) {
+    if (!engine.isOnPostgres()) {
       write(engine, scratch, "");
       return;
     }
@@ -79,7 +86,7 @@ final class StoreWriter {
       server.close();
     }
     intake.leave("left");
-    if (engine == Engine.POSTGRESQL) {
+    if (engine.isOnPostgres()) {
       dump(postgres, folder.resolve("dump.sql"));
     }
     Path version = RESOURCES.resolve(System.getProperty("stores.version", "next"));

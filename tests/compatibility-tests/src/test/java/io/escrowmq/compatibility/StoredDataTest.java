@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.Predicate;
@@ -77,8 +76,8 @@ final class StoredDataTest {
   void opensWholeAndGoesOn(Path store, @TempDir Path folder) throws Exception {
     PackedStore.unpack(store, folder);
     String name = store.getFileName().toString().replace(".zip", "");
-    Engine engine = Engine.valueOf(name.toUpperCase(Locale.ROOT));
-    if (engine != Engine.POSTGRESQL) {
+    Engine engine = Engine.titled(name);
+    if (!engine.isOnPostgres()) {
       check(engine, folder, "");
       return;
     }
