@@ -40,8 +40,8 @@ public final class EscrowClient implements AutoCloseable {
     Session.Ids ids = new Session.Ids();
     String clientId = "light-" + ProcessHandle.current().pid() + "-" + ids.next();
     String group = settings.producerGroup;
-    String producers =
-        settings.checkBack == null ? "" : "{\"groupName\":" + Json.quote(group) + "}";
+    // Also without transactions: Apache RocketMQ passes replies only to producers.
+    String producers = "{\"groupName\":" + Json.quote(group) + "}";
     this.checkBacks =
         settings.checkBack == null ? null : new CheckBacks(transport, group, settings.checkBack);
     Routes routes =

@@ -125,7 +125,7 @@ public final class Outgoing {
         .with("producerGroup", producerGroup)
         .with("topic", topic)
         .with("defaultTopic", Codes.TEMPLATE_TOPIC)
-        .with("defaultTopicQueueNums", "4")
+        .with("defaultTopicQueueNums", Route.NEW_QUEUES)
         .with("queueId", queue)
         .with("sysFlag", "0")
         .with("bornTimestamp", bornMs)

@@ -10,16 +10,20 @@ import java.util.concurrent.TimeUnit;
 /**
  * Where the queues of a topic are. Immutable.
  *
- * @param shares by the brokers' names; none if there is no such topic
+ * @param shares by the brokers' names
  * @param senders the brokers that take messages
  * @param cluster its name
+ * @param exists false if there is no such topic, or a message is only going to create it
  */
-record Route(List<Share> shares, List<Link> senders, String cluster) {
+record Route(List<Share> shares, List<Link> senders, String cluster, boolean exists) {
 
   static final Route NONE = of(List.of(), "");
 
   /** The broker chooses: by the ordering key if there is one, else in turns. */
   static final int ANY_QUEUE = -1;
+
+  /** Asked for a topic that a message creates. */
+  static final int NEW_QUEUES = 4;
 
   private static final int WRITE = 2;
   private static final int READ = 4;
@@ -47,7 +51,7 @@ record Route(List<Share> shares, List<Link> senders, String cluster) {
             .filter(it -> it.listed() && it.writeQueues() > 0)
             .map(Share::broker)
             .toList();
-    return new Route(sorted, senders, cluster);
+    return new Route(sorted, senders, cluster, !shares.isEmpty());
   }
 
   /** What a name server answered; tells the brokers where they are. */
@@ -93,32 +97,35 @@ record Route(List<Share> shares, List<Link> senders, String cluster) {
    * clients choose the same broker: keys would move whenever another one got the topic too.
    */
   Route forNew(String topic) {
-    return senders.isEmpty() ? NONE : new Route(List.of(), List.of(brokerOf(topic)), cluster);
-  }
-
-  boolean exists() {
-    return !shares.isEmpty();
+    if (senders.isEmpty()) {
+      return NONE;
+    }
+    Share template = shareOf(topic);
+    int queues = Math.min(NEW_QUEUES, template.writeQueues());
+    Share only = new Share(template.broker(), queues, true, true, template.listedNanos());
+    return new Route(List.of(only), List.of(only.broker()), cluster, false);
   }
 
   /** The queue of an ordering key, as official producers choose with SelectMessageQueueByHash. */
   Place placeOf(String orderingKey) {
     int queues = shares.stream().mapToInt(Share::writeQueues).sum();
-    int index = queues == 0 ? 0 : Math.abs(orderingKey.hashCode() % queues);
+    int index = Math.abs(orderingKey.hashCode() % queues);
     for (Share share : shares) {
       if (index < share.writeQueues()) {
         return new Place(share.broker(), index);
       }
       index -= share.writeQueues();
     }
-    return new Place(senders.get(0), ANY_QUEUE);
+    throw new IllegalStateException("a queue beyond all " + queues);
   }
 
   /** The same broker for the same key, because only that one remembers it. */
   Link brokerOf(String key) {
-    List<Link> all =
-        exists()
-            ? shares.stream().filter(it -> it.writeQueues() > 0).map(Share::broker).toList()
-            : senders;
+    return shareOf(key).broker();
+  }
+
+  private Share shareOf(String key) {
+    List<Share> all = shares.stream().filter(it -> it.writeQueues() > 0).toList();
     return all.get(Math.floorMod(key.hashCode(), all.size()));
   }
 }

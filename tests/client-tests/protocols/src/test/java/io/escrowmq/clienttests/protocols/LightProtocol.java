@@ -31,6 +31,11 @@ record LightProtocol() implements ProtocolUnderTest {
     return "light";
   }
 
+  @Override
+  public String role() {
+    return RemotingProtocol.ID;
+  }
+
   private static EscrowClient.Builder at(ServerUnderTest server, Login login) {
     return EscrowClient.at(RemotingAdmin.text(server.address("nameServer")))
         .user(login.user(), login.secret())
