@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.broker.PopFixture.Got;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.PopRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +80,18 @@ final class OrderedPopTest {
     assertThat(member("").ack(lost.getFirst())).isEqualTo(Delivery.Outcome.STALE);
     member("").ackAll(again);
     assertThat(bodies(member("same").pop(2, MINUTE))).containsExactly("c");
+  }
+
+  @Test
+  void aRequestForAnyQueueThatIsSentAgainFindsItsQueue() {
+    fixture.topic("wide", 2);
+    fixture.send(Requests.to("wide").queue(0).body("of 0"));
+    fixture.send(Requests.to("wide").queue(1).body("of 1"));
+    PopFixture member =
+        new PopFixture(fixture, "g", "wide").queue(PopRequest.ANY_QUEUE).ordered("same");
+
+    List<String> lost = bodies(member.pop(1, MINUTE));
+    assertThat(bodies(member.pop(1, MINUTE))).hasSize(1).isEqualTo(lost);
   }
 
   @Test

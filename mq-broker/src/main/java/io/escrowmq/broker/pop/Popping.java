@@ -292,7 +292,10 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
     if (request.queue() == PopRequest.ANY_QUEUE) {
       QueueStride stride = request.stride();
       int stops = stride.of(known);
-      int first = stops == 0 ? 0 : Math.floorMod(turns.getAndIncrement(), stops);
+      // A pop that is repeated begins where it did, and so finds what it was given.
+      boolean named = request.ordered() && !request.attemptId().isEmpty();
+      int turn = named ? request.attemptId().hashCode() : turns.getAndIncrement();
+      int first = stops == 0 ? 0 : Math.floorMod(turn, stops);
       new Tour(pop, seen, stops, stop -> stride.queue((first + stop) % stops)).next();
     } else {
       new Tour(pop, seen, 1, _ -> request.queue()).next();
