@@ -83,9 +83,8 @@ final class CheckBacks {
     };
   }
 
-  /** Questions that wait are dropped; brokers ask somebody else. */
+  /** Questions are dropped, and those who answer them interrupted; brokers ask somebody else. */
   void close() {
-    threads.getQueue().clear();
-    threads.shutdown();
+    threads.shutdownNow();
   }
 }

@@ -22,7 +22,10 @@ public final class ClientException extends RuntimeException {
      * Outgoing#idempotencyKey}. A decision may be repeated.
      */
     OUTCOME_UNKNOWN,
-    /** The transaction was decided before, and otherwise; nothing changed. */
+    /**
+     * The transaction was decided otherwise, or its key is in use; or an idempotency key belongs to
+     * another message, or to one that was stored and is deleted by now. Nothing changed.
+     */
     CONFLICT,
     /** The request is stored, and no reply came in time. It may still be worked on. */
     NO_REPLY

@@ -33,6 +33,7 @@ final class Codes {
   static final int POLLING_FULL = 209;
   static final int POLLING_TIMEOUT = 210;
   static final int FLOW_CONTROL = 215;
+  static final int KEY_USED = 604;
   static final int TRANSACTION_DECIDED = 30_102;
   static final int TRANSACTION_CONFLICT = 30_103;
 
@@ -53,6 +54,11 @@ final class Codes {
   /** True if the same request may succeed a little later. */
   static boolean isRetriable(int code) {
     return code == BUSY || code == NOT_SERVING || code == FLOW_CONTROL;
+  }
+
+  /** True if something under the same key has happened before, and stands. */
+  static boolean isConflict(int code) {
+    return code == KEY_USED || code == TRANSACTION_DECIDED || code == TRANSACTION_CONFLICT;
   }
 
   /** True if a request that got this refusal may have been carried out all the same. */

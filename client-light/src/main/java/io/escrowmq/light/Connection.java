@@ -47,6 +47,9 @@ final class Connection {
   private final AtomicReference<@Nullable IOException> end = new AtomicReference<>();
   private volatile long heardNanos = System.nanoTime();
 
+  /** Since when an answer is missed, unless something was heard later. The timer's. */
+  private long missedSinceNanos = heardNanos - 1;
+
   /** Hears what no call waits for. Must not block. */
   interface Watcher {
     /** A request of the server; returns the code of the answer, if it wants one. */
@@ -134,22 +137,36 @@ final class Connection {
    * @return true if the server is suspiciously silent
    */
   boolean sweep(long nowNanos) {
+    long heard = heardNanos;
     boolean suspect = false;
+    boolean missed = missedSinceNanos - heard >= 0;
     for (Map.Entry<Integer, Call> entry : unanswered.entrySet()) {
       Call call = entry.getValue();
       long age = call.ageNanos(nowNanos);
-      long silence = Math.min(age, nowNanos - heardNanos);
+      long silence = Math.min(age, nowNanos - heard);
       suspect |= silence >= SUSPECT_NANOS && call.limitNanos() <= DEAD_NANOS;
       if (age >= call.limitNanos()) {
-        IOException late =
-            new SocketTimeoutException("no answer within " + age / 1_000_000 + " ms");
-        if (silence >= DEAD_NANOS) {
-          close(late);
-        }
-        lose(entry.getKey(), late);
+        missedSinceNanos = missed ? missedSinceNanos : nowNanos - silence;
+        missed = true;
+        closeIfDead(nowNanos);
+        lose(entry.getKey(), late(age));
       }
     }
+    if (missed) {
+      closeIfDead(nowNanos);
+    }
     return suspect;
+  }
+
+  private void closeIfDead(long nowNanos) {
+    if (nowNanos - missedSinceNanos >= DEAD_NANOS) {
+      close(late(nowNanos - missedSinceNanos));
+    }
+  }
+
+  private static IOException late(long nanos) {
+    return new SocketTimeoutException(
+        "no answer within " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms");
   }
 
   private void lose(int opaque, IOException why) {

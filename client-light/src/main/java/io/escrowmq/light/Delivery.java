@@ -34,10 +34,13 @@ final class Delivery {
     return open.decrementAndGet() == 0;
   }
 
+  boolean hangs(long nowNanos) {
+    return nowNanos - progressNanos >= MOST_STILL_NANOS;
+  }
+
   /** For the timer's thread. */
   void renewIfDue(Duration lease, long nowNanos) {
-    if (nowNanos - renewedNanos >= lease.toNanos() / RENEWALS_PER_LEASE
-        && nowNanos - progressNanos < MOST_STILL_NANOS) {
+    if (nowNanos - renewedNanos >= lease.toNanos() / RENEWALS_PER_LEASE && !hangs(nowNanos)) {
       renewedNanos = nowNanos;
       leases.forEach(one -> one.renew(lease));
     }

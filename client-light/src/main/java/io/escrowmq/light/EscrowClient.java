@@ -1,7 +1,6 @@
 package io.escrowmq.light;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -70,18 +69,19 @@ public final class EscrowClient implements AutoCloseable {
   public Sent send(Outgoing message) {
     requireUsable();
     return Futures.await(
-        sender.send(message, session.transport().deadline(), true), () -> "sending " + message);
+        sender.send(message, session.transport().deadline()), () -> "sending " + message);
   }
 
   /**
    * Sends a message without waiting. Only messages with one ordering key keep their order.
    *
-   * @return completes on the common pool; fails with a {@link ClientException}, which is {@code
-   *     BUSY} while 8,192 messages or 32 MiB are unanswered
+   * @return completes on one of a few threads of this client, which callbacks share; fails with a
+   *     {@link ClientException}, which is {@code BUSY} while 8,192 messages or 32 MiB are
+   *     unanswered
    */
   public CompletableFuture<Sent> sendAsync(Outgoing message) {
     requireUsable();
-    return Futures.apart(sender.offer(message));
+    return sender.sendAsync(message);
   }
 
   /**
@@ -93,10 +93,7 @@ public final class EscrowClient implements AutoCloseable {
    */
   public List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
     requireUsable();
-    List<CompletableFuture<Sent>> all = new ArrayList<>();
-    for (Outgoing message : messages) {
-      all.add(sender.send(message, session.transport().deadline(), false));
-    }
+    List<CompletableFuture<Sent>> all = sender.sendEach(messages);
     for (CompletableFuture<Sent> one : all) {
       Futures.await(
           one.handle((sent, failure) -> true), () -> "sending " + all.size() + " messages");
@@ -204,6 +201,7 @@ public final class EscrowClient implements AutoCloseable {
       subscriptions.forEach(Subscription::abandon);
       session.transport().close();
       session.routes().close();
+      sender.close();
       replies.close();
       if (checkBacks != null) {
         checkBacks.close();

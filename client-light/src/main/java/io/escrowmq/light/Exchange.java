@@ -157,7 +157,7 @@ final class Exchange implements Call.Receiver {
         link.avoid();
       }
       transport.later(FIRST_PAUSE_MS << Math.min(refusals++, MOST_DOUBLINGS), this::again);
-    } else if (code == Codes.TRANSACTION_CONFLICT || code == Codes.TRANSACTION_DECIDED) {
+    } else if (Codes.isConflict(code)) {
       inDoubt = false; // the server has said how it stands
       fail(ClientException.Kind.CONFLICT);
     } else {

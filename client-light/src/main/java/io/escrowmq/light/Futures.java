@@ -4,7 +4,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /** Where the application's threads meet the client's. */
 final class Futures {
+
+  static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
 
   private Futures() {}
 
@@ -34,16 +35,6 @@ final class Futures {
           what.get() + " goes on, but the thread that waited for it was interrupted",
           e);
     }
-  }
-
-  /** The same outcome on the common pool: what applications attach to it may block. */
-  static <T> CompletableFuture<T> apart(CompletableFuture<T> inner) {
-    CompletableFuture<T> outer = new CompletableFuture<>();
-    then(
-        inner,
-        (value, failure) ->
-            ForkJoinPool.commonPool().execute(() -> complete(outer, value, failure)));
-    return outer;
   }
 
   static <T> void complete(

@@ -40,7 +40,9 @@ final class Job {
     return leases.size() - next;
   }
 
+  /** True when its pause has ended. A pause is no hanging, however long it is. */
   boolean isDue(long nowNanos) {
+    delivery.progressed(nowNanos);
     return nowNanos - resumeNanos >= 0;
   }
 
@@ -67,7 +69,11 @@ final class Job {
     Throwable failure = workers.call(messages, delivery);
     if (failure == null) {
       failures = 0;
+      boolean comesAgain = !some.stream().allMatch(Lease::isValid);
       end(some.size(), Lease::acknowledge);
+      if (comesAgain && workers.listening().isOrdered()) {
+        end(remaining(), Lease::drop); // so that they come behind it
+      }
       return true;
     }
     if (some.size() > 1) {
@@ -88,7 +94,7 @@ final class Job {
     }
     failures++;
     resumeNanos = System.nanoTime() + pause.toNanos();
-    return false;
+    return workers.isClosing();
   }
 
   private void end(int count, Consumer<Lease> how) {

@@ -18,7 +18,7 @@ final class Lease {
   private volatile boolean lost;
 
   /** Guarded by this object, as is the next one. */
-  private CompletableFuture<?> renewal = Settlements.DONE;
+  private CompletableFuture<?> renewal = Futures.DONE;
 
   private boolean ended;
 

@@ -96,8 +96,9 @@ public final class Listening {
 
   /**
    * The messages of each queue one after the other, and so those of each {@link Outgoing#orderedBy
-   * ordering key}. A message on which the listener fails is tried again without end, and the rest
-   * of its queue waits.
+   * ordering key}. A message on which the listener fails is tried again as long as the subscription
+   * lasts, and the rest of its queue waits. When a subscription ends meanwhile, that counts as one
+   * of the group's attempts for the messages that it held.
    */
   public Listening ordered() {
     return new Listening(selection, true, threads, lease, pauses);

@@ -78,8 +78,9 @@ public final class Outgoing {
 
   /**
    * In order with all messages of the topic that have this key: they go to one queue, each when the
-   * one before is stored. If one fails, so do those that wait behind it. {@link Listening#ordered}
-   * keeps the order on the other side.
+   * one before is stored. If one fails, so do those that wait behind it at that time; later ones go
+   * on, and one whose outcome is unknown may appear among them. {@link Listening#ordered} keeps the
+   * order on the other side.
    */
   public Outgoing orderedBy(String orderingKey) {
     return with(Properties.ORDERING_KEY, Properties.checked("the ordering key", orderingKey));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -32,8 +33,7 @@ final class Replies {
               .with(Properties.CORRELATION, correlation)
               .with(Properties.REPLY_TO, session.clientId())
               .with(Properties.PATIENCE, Long.toString(patience.toMillis()));
-      // Apart from the send: that may wait longer than this for a route.
-      CompletableFuture<Sent> stored = sender.send(asking, deadline, true);
+      CompletableFuture<Sent> stored = sender.send(asking, deadline);
       Futures.then(
           stored,
           (sent, failure) -> {
@@ -52,11 +52,15 @@ final class Replies {
       long deadline,
       CompletableFuture<Sent> stored,
       Outgoing question) {
-    if (endsInTime(reply, deadline)) {
+    if (endsInTime(reply, deadline) && !reply.isCancelled()) {
       return Futures.await(reply, question::toString);
     }
     String why =
-        Thread.currentThread().isInterrupted() ? "the thread was interrupted" : "its time was up";
+        reply.isCancelled()
+            ? "the client was closed"
+            : Thread.currentThread().isInterrupted()
+                ? "the thread was interrupted"
+                : "its time was up";
     throw stored.isDone() && !stored.isCompletedExceptionally()
         ? new ClientException(
             ClientException.Kind.NO_REPLY, question + " is stored, and had no reply before " + why)
@@ -69,7 +73,7 @@ final class Replies {
     try {
       future.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
       return true;
-    } catch (ExecutionException failed) {
+    } catch (ExecutionException | CancellationException failed) {
       return true;
     } catch (TimeoutException late) {
       return false;
@@ -141,9 +145,6 @@ final class Replies {
   }
 
   void close() {
-    ClientException closed =
-        new ClientException(
-            ClientException.Kind.NO_REPLY, "the client was closed before a reply came");
-    waiting.values().forEach(asker -> asker.completeExceptionally(closed));
+    waiting.values().forEach(asker -> asker.cancel(false));
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,31 @@ final class Routes implements Link.Owner {
     if (found != null && !found.route().senders().isEmpty()) {
       return of(topic);
     }
+    // A question is shared with others, whose time ends sooner or later than this.
+    CompletableFuture<Route> own = new CompletableFuture<>();
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+    Future<?> limit =
+        transport.schedule(leftMs, () -> own.completeExceptionally(unanswered(topic)));
+    Futures.then(
+        askUntil(own, topic),
+        (route, failure) -> {
+          limit.cancel(false);
+          Futures.complete(own, route, failure);
+        });
+    return own;
+  }
+
+  private ClientException unanswered(String topic) {
+    Link asked = favourite;
+    IOException why = asked.failure();
+    return new ClientException(
+        ClientException.Kind.UNAVAILABLE,
+        "nobody has said in time where topic %s is; %s: %s"
+            .formatted(topic, asked, why == null ? "no answer" : why),
+        why);
+  }
+
+  private CompletableFuture<Route> askUntil(CompletableFuture<?> givenUp, String topic) {
     return ask(topic)
         .thenCompose(route ->
             route.exists()
@@ -80,11 +106,10 @@ final class Routes implements Link.Owner {
                 : of(Codes.TEMPLATE_TOPIC).thenApply(template -> template.forNew(topic)))
         .thenApply(route -> withSenders(topic, route))
         .exceptionallyCompose(failure -> {
-          // The question may have been somebody else's, who had less time left.
           ClientException why = Futures.failureOf(failure);
-          boolean early = deadlineNanos - System.nanoTime() > TimeUnit.SECONDS.toNanos(1);
-          return early && why.kind() == ClientException.Kind.UNAVAILABLE && !transport.isClosed()
-              ? forSending(topic, deadlineNanos)
+          boolean goesOn = !givenUp.isDone() && !transport.isClosed();
+          return goesOn && why.kind() == ClientException.Kind.UNAVAILABLE
+              ? askUntil(givenUp, topic)
               : CompletableFuture.failedFuture(why);
         });
   }

@@ -1,12 +1,16 @@
 package io.escrowmq.light;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -20,45 +24,84 @@ final class Sender {
   /** So 8,192 messages or 32 MiB may be unanswered. */
   private static final int UNITS = 8_192;
 
+  private static final int CALLBACK_THREADS = 4;
+
   private final Session session;
   private final Transport transport;
   private final Semaphore room = new Semaphore(UNITS);
   private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current().nextInt());
   private final Map<Sequence, CompletableFuture<Sent>> newest = new ConcurrentHashMap<>();
 
+  /** Complete the application's futures: what it attaches to them may block. */
+  private final ThreadPoolExecutor callbacks =
+      new ThreadPoolExecutor(
+          CALLBACK_THREADS,
+          CALLBACK_THREADS,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(), // bounded by sendAsync
+          Transport.daemons("callback"),
+          (task, closed) -> task.run());
+
   /** Messages that are in order with each other. */
-  private record Sequence(String topic, String orderingKey) {}
+  private record Sequence(String topic, String orderingKey) {
+    static @Nullable Sequence of(Outgoing message) {
+      return message
+          .find(Properties.ORDERING_KEY)
+          .map(key -> new Sequence(message.topic(), key))
+          .orElse(null);
+    }
+  }
 
   Sender(Session session) {
     this.session = session;
     this.transport = session.transport();
+    callbacks.allowCoreThreadTimeOut(true);
   }
 
-  /**
-   * Waits for room, and begins.
-   *
-   * @param writes whether this thread writes the request itself, which is quickest for one message
-   */
-  CompletableFuture<Sent> send(Outgoing message, long deadlineNanos, boolean writes) {
+  /** Waits for room, and writes the request on this thread, which is quickest for one message. */
+  CompletableFuture<Sent> send(Outgoing message, long deadlineNanos) {
+    return whenThereIsRoom(new Send(message, deadlineNanos, Thread.currentThread()), Futures.DONE);
+  }
+
+  /** Waits for room for each. None overtakes an earlier one, however soon that fails. */
+  List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
+    List<CompletableFuture<Sent>> all = new ArrayList<>();
+    Map<Sequence, CompletableFuture<?>> previous = new HashMap<>();
+    for (Outgoing message : messages) {
+      Send send = new Send(message, transport.deadline(), null);
+      CompletableFuture<Sent> outcome =
+          whenThereIsRoom(send, previous.getOrDefault(send.sequence, Futures.DONE));
+      if (send.sequence != null) {
+        previous.put(send.sequence, outcome);
+      }
+      all.add(outcome);
+    }
+    return all;
+  }
+
+  private CompletableFuture<Sent> whenThereIsRoom(Send send, CompletableFuture<?> previous) {
     try {
-      long leftNanos = deadlineNanos - System.nanoTime();
-      return room.tryAcquire(unitsOf(message), leftNanos, TimeUnit.NANOSECONDS)
-          ? begin(new Send(message, deadlineNanos, writes ? Thread.currentThread() : null))
-          : busy(message);
+      long leftNanos = send.deadlineNanos - System.nanoTime();
+      return room.tryAcquire(unitsOf(send.message), leftNanos, TimeUnit.NANOSECONDS)
+          ? send.begin(previous)
+          : busy(send.message);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ClientException(
-          ClientException.Kind.UNAVAILABLE,
-          message + " was not sent: the thread is interrupted",
-          e);
+      return notSent(send.message, ClientException.Kind.UNAVAILABLE, "the thread is interrupted");
     }
   }
 
   /** Begins if there is room; does not block. */
-  CompletableFuture<Sent> offer(Outgoing message) {
-    return room.tryAcquire(unitsOf(message))
-        ? begin(new Send(message, transport.deadline(), null))
-        : busy(message);
+  CompletableFuture<Sent> sendAsync(Outgoing message) {
+    if (callbacks.getQueue().size() >= UNITS || !room.tryAcquire(unitsOf(message))) {
+      return busy(message);
+    }
+    CompletableFuture<Sent> told = new CompletableFuture<>();
+    Futures.then(
+        new Send(message, transport.deadline(), null).begin(Futures.DONE),
+        (sent, failure) -> callbacks.execute(() -> Futures.complete(told, sent, failure)));
+    return told;
   }
 
   private static int unitsOf(Outgoing message) {
@@ -66,30 +109,30 @@ final class Sender {
   }
 
   private CompletableFuture<Sent> busy(Outgoing message) {
-    transport.tell(events -> events.sendFailed(message.topic(), ClientException.Kind.BUSY));
+    return notSent(
+        message,
+        ClientException.Kind.BUSY,
+        UNITS + " messages or 32 MiB of this client have not ended. Wait for some of them");
+  }
+
+  private CompletableFuture<Sent> notSent(Outgoing message, ClientException.Kind kind, String why) {
+    transport.tell(events -> events.sendFailed(message.topic(), kind));
     return CompletableFuture.failedFuture(
-        new ClientException(
-            ClientException.Kind.BUSY,
-            "%s was not sent: %s messages or 32 MiB of this client are unanswered. Wait for some of them"
-                .formatted(message, UNITS)));
+        new ClientException(kind, message + " was not sent: " + why));
   }
 
-  private CompletableFuture<Sent> begin(Send send) {
-    CompletableFuture<Sent> before =
-        send.sequence == null ? null : newest.put(send.sequence, send.outcome);
-    if (before == null) {
-      send.route();
-    } else {
-      Futures.then(before, (stored, failure) -> send.follow(failure));
-    }
-    return send.outcome;
-  }
-
-  /** Waits until nothing is unanswered, or the deadline. */
+  /** Waits until nothing is unanswered and the application has been told, or the deadline. */
   void drain(long deadlineNanos) throws InterruptedException {
     if (room.tryAcquire(UNITS, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
       room.release(UNITS);
     }
+    callbacks.shutdown();
+    // Not for long: it may be a callback that closes the client.
+    callbacks.awaitTermination(1, TimeUnit.SECONDS);
+  }
+
+  void close() {
+    callbacks.shutdown();
   }
 
   /** One message on its way. All its tries are the same but for the field {@code repeated}. */
@@ -97,11 +140,11 @@ final class Sender {
     private final String id = session.ids().next();
     private final long bornMs = System.currentTimeMillis();
     private final long sinceNanos = System.nanoTime();
-    private final CompletableFuture<Sent> outcome = new CompletableFuture<>();
     private final Outgoing message;
     private final long deadlineNanos;
     private final @Nullable Thread writer;
     private final @Nullable Sequence sequence;
+    private @Nullable CompletableFuture<Sent> outcome;
     private List<Link> candidates = List.of();
     private int queue = Route.ANY_QUEUE;
     private String broker = "";
@@ -110,35 +153,44 @@ final class Sender {
       this.message = message;
       this.deadlineNanos = deadlineNanos;
       this.writer = writer;
-      this.sequence =
-          message
-              .find(Properties.ORDERING_KEY)
-              .map(key -> new Sequence(message.topic(), key))
-              .orElse(null);
+      this.sequence = Sequence.of(message);
     }
 
-    /** The one before it has ended. */
-    void follow(@Nullable ClientException failure) {
-      if (failure == null) {
-        route();
-        return;
+    /**
+     * Thousands may wait behind each other. They are dependent futures, and no callbacks, because
+     * futures pass a failure on in a loop where callbacks would overflow the stack.
+     *
+     * @param previous of the same ordering key, which may have failed already
+     */
+    CompletableFuture<Sent> begin(CompletableFuture<?> previous) {
+      if (sequence == null) {
+        return dispatch().handle(this::end);
       }
-      ClientException overtakes =
+      CompletableFuture<CompletableFuture<?>> earlier = new CompletableFuture<>();
+      CompletableFuture<Sent> mine =
+          earlier
+              .thenCompose(all -> all.handle((stored, failure) -> failure == null))
+              .thenCompose(allStored -> allStored ? dispatch() : overtaken())
+              .handle(this::end);
+      outcome = mine;
+      CompletableFuture<?> before = newest.put(sequence, mine);
+      earlier.complete(before == null ? previous : CompletableFuture.allOf(before, previous));
+      return mine;
+    }
+
+    private CompletableFuture<Sent> overtaken() {
+      return CompletableFuture.failedFuture(
           new ClientException(
               ClientException.Kind.UNAVAILABLE,
-              message + " was not sent, because an earlier one with its ordering key failed");
-      // Not on this stack: thousands may wait behind each other.
-      ForkJoinPool.commonPool().execute(() -> end(null, overtakes));
+              message + " was not sent, because an earlier one with its ordering key failed"));
     }
 
-    void route() {
-      Futures.then(
-          session
-              .routes()
-              .forSending(message.topic(), deadlineNanos)
-              .thenCompose(this::exchange)
-              .thenApply(this::sentOf),
-          this::end);
+    private CompletableFuture<Sent> dispatch() {
+      return session
+          .routes()
+          .forSending(message.topic(), deadlineNanos)
+          .thenCompose(this::exchange)
+          .thenApply(this::sentOf);
     }
 
     private CompletableFuture<Frame> exchange(Route route) {
@@ -192,20 +244,22 @@ final class Sender {
           answer.number("queueOffset"));
     }
 
-    private void end(@Nullable Sent sent, @Nullable ClientException failure) {
+    /** Returns or throws what the application is told. */
+    private Sent end(@Nullable Sent sent, @Nullable Throwable failure) {
       if (sequence != null) {
         newest.remove(sequence, outcome);
       }
+      room.release(unitsOf(message));
       if (failure == null) {
         transport.tell(events -> events.sent(message.topic(), System.nanoTime() - sinceNanos));
-      } else {
-        transport.tell(events -> events.sendFailed(message.topic(), failure.kind()));
-        if (failure.kind() == ClientException.Kind.REFUSED && !candidates.isEmpty()) {
-          session.routes().refresh(message.topic()); // it may have lost queues
-        }
+        return Objects.requireNonNull(sent);
       }
-      room.release(unitsOf(message));
-      Futures.complete(outcome, sent, failure);
+      ClientException why = Futures.failureOf(failure);
+      transport.tell(events -> events.sendFailed(message.topic(), why.kind()));
+      if (why.kind() == ClientException.Kind.REFUSED && !candidates.isEmpty()) {
+        session.routes().refresh(message.topic()); // it may have lost queues
+      }
+      throw why;
     }
   }
 }

@@ -20,8 +20,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Settlements {
 
-  static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
-
   private static final Logger log = LoggerFactory.getLogger(Settlements.class);
 
   private static final int MOST_AT_ONCE = 1_024;

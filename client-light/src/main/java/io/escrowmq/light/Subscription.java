@@ -68,10 +68,11 @@ public final class Subscription implements AutoCloseable {
   }
 
   private void routed(@Nullable Route route, @Nullable ClientException failure) {
-    if (failure != null && trouble == null && !workers.isClosing()) {
-      log.warn("{} receives nothing, and tries again: {}", listening, failure.getMessage());
+    ClientException found = route == null ? failure : troubleWith(route);
+    if (found != null && trouble == null && !workers.isClosing()) {
+      log.warn("{} is held up: {}", listening, found.getMessage());
     }
-    trouble = failure;
+    trouble = found;
     if (route != null) {
       List<Link> readable =
           route.shares().stream().filter(Route.Share::readable).map(Route.Share::broker).toList();
@@ -81,6 +82,21 @@ public final class Subscription implements AutoCloseable {
     looking.set(false);
   }
 
+  private @Nullable ClientException troubleWith(Route route) {
+    if (route.exists() && route.shares().stream().noneMatch(Route.Share::readable)) {
+      return new ClientException(
+          ClientException.Kind.REFUSED,
+          "topic "
+              + listening.selection().topic()
+              + " may not be read: give it the read permission");
+    }
+    return workers.hangs()
+        ? new ClientException(
+            ClientException.Kind.BUSY,
+            "the listener has not returned for 30 minutes; a thread dump shows what it waits for")
+        : null;
+  }
+
   private Popper popperOf(Link broker) {
     Popper popper = new Popper(session, listening, workers, broker);
     poppers.add(popper);
@@ -88,8 +104,9 @@ public final class Subscription implements AutoCloseable {
   }
 
   /**
-   * Why it receives nothing from one of the brokers, for a health check: a refusal, or no answer
-   * within the client's time-out. Empty while all is well, also if the topic does not exist yet.
+   * Why it receives nothing, or not from all brokers, for a health check: a refusal, no answer
+   * within the client's time-out, or a listener that hangs. Empty while all is well, also if the
+   * topic does not exist yet.
    */
   public Optional<ClientException> trouble() {
     return Optional.ofNullable(trouble)

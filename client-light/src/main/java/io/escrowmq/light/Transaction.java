@@ -147,7 +147,7 @@ public final class Transaction {
     }
     decided = outcome;
     Link holder = broker;
-    if (holder == null || added == 0) {
+    if (holder == null || added == 0 || mayBeForeign()) {
       return;
     }
     String what =
@@ -163,6 +163,11 @@ public final class Transaction {
         holder,
         outcome == Outcome.COMMIT ? decision.with("messages", "0-" + (added - 1)) : decision,
         what);
+  }
+
+  /** The key may be that of somebody else's transaction. If it is not, the broker will ask. */
+  private boolean mayBeForeign() {
+    return id == null && failure != null && failure.kind() != ClientException.Kind.OUTCOME_UNKNOWN;
   }
 
   /** Returns the id of the transaction, if the answer has it. */

@@ -78,17 +78,23 @@ final class Transport {
   void tell(Consumer<ClientEvents> event) {
     try {
       event.accept(events);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) { // a missing class of a library for metrics, too
       log.warn("The application's ClientEvents failed; the client goes on", e);
     }
   }
 
   /** Runs a task that does not block after a pause; at once if the client is closed. */
   void later(long pauseMs, Runnable task) {
+    Future<?> unused = schedule(pauseMs, task);
+  }
+
+  /** The same, unless it is cancelled. */
+  Future<?> schedule(long pauseMs, Runnable task) {
     try {
-      Future<?> unused = timer.schedule(guarded(task), pauseMs, TimeUnit.MILLISECONDS);
+      return timer.schedule(guarded(task), pauseMs, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
       task.run();
+      return Futures.DONE;
     }
   }
 

@@ -177,6 +177,12 @@ final class Workers {
     }
   }
 
+  /** True if the listener has had messages for so long that they are left to others. */
+  boolean hangs() {
+    long now = System.nanoTime();
+    return deliveries.stream().anyMatch(delivery -> delivery.hangs(now));
+  }
+
   /** No further messages are asked for. */
   void beginToClose() {
     closing = true;

@@ -149,6 +149,20 @@ final class ReceivingTest {
   }
 
   @Test
+  void inOrderAListenerThatIsInterruptedByClosingLeavesItsQueueFree() throws Exception {
+    Subscription subscription = client.listen(ORDERS.ordered(), this::work);
+    server
+        .next(Codes.POP)
+        .answer(Codes.SUCCESS, ScriptedServer.message(5, "a"), lease(1, 60_000, "restNum", "1"));
+    assertThat(begun.take()).isEqualTo("a");
+    Thread.currentThread().interrupt();
+    subscription.close();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(server.next(Codes.CHANGE_LEASE).field("invisibleTime")).isEqualTo("1");
+  }
+
+  @Test
   void aListenerMayCloseItsOwnClient() throws Exception {
     client.listen(
         ORDERS,

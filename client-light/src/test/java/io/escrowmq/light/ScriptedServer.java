@@ -115,7 +115,14 @@ final class ScriptedServer implements AutoCloseable {
       connections.add(connection);
       connection.setTcpNoDelay(true);
       InputStream in = new BufferedInputStream(connection.getInputStream());
-      Runnable reader = () -> untilClosed(() -> take(new Asked(Frames.read(in), connection)));
+      Runnable reader =
+          () -> {
+            try (connection) {
+              untilClosed(() -> take(new Asked(Frames.read(in), connection)));
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          };
       Transport.daemons("scripted").newThread(reader).start();
     });
   }

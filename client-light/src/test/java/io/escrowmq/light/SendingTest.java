@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,14 +148,6 @@ final class SendingTest {
   }
 
   @Test
-  void withoutAnAnswerTheOutcomeIsUnknown() {
-    try (EscrowClient own = impatient(server.address())) {
-      assertThat(failureOf(own.sendAsync(ORDER)).kind())
-          .isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
-    }
-  }
-
-  @Test
   void aPausedBrokerGetsNothingSoNothingIsInDoubt() {
     other.silent(true);
     server.routesTo(Map.of("a", other));
@@ -267,6 +260,60 @@ final class SendingTest {
 
     assertThat(ended.join().get(0).join().queue()).isOne();
     assertThat(failureOf(ended.join().get(1)).kind()).isEqualTo(ClientException.Kind.REFUSED);
+  }
+
+  @Test
+  void anInterruptedThreadGetsTheOutcomeOfEachOfSeveral() {
+    Thread.currentThread().interrupt();
+    List<Outgoing> two = List.of(ORDER.orderedBy("ann"), ORDER.orderedBy("ann"));
+    List<CompletableFuture<Sent>> ended = client.sendEach(two);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(ended)
+        .extracting(it -> failureOf(it).kind())
+        .containsOnly(ClientException.Kind.UNAVAILABLE);
+    assertThat(server.waiting()).isZero();
+  }
+
+  @Test
+  void shortTimeOutsAddUpToADeadConnection() throws Exception {
+    try (EscrowClient own = impatient(server.address())) {
+      CompletableFuture<Sent> sent = own.sendAsync(ORDER);
+      Socket silent = server.next().from();
+
+      assertThat(failureOf(sent).kind()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
+      Awaitility.await("the connection to end").until(silent::isClosed);
+    }
+  }
+
+  @Test
+  void anErrorOfTheEventsHoldsUpNothing() throws Exception {
+    ClientEvents broken =
+        new ClientEvents() {
+          @Override
+          public void sent(String topic, long nanos) {
+            throw new NoClassDefFoundError("metrics");
+          }
+        };
+    try (EscrowClient own = EscrowClient.at(server.address()).events(broken).start()) {
+      CompletableFuture<Sent> sent = own.sendAsync(ORDER);
+      server.next().stored(9);
+      assertThat(sent.join().offset()).isEqualTo(9);
+    }
+  }
+
+  @Test
+  void whoFindsItsKeyInUseDoesNotRollBackTheTransactionOfAnother() throws Exception {
+    try (EscrowClient own =
+        EscrowClient.at(server.address()).transactions("shop", key -> Outcome.UNKNOWN).start()) {
+      Transaction transaction = own.begin("t-1");
+      CompletableFuture<Void> added = CompletableFuture.runAsync(() -> transaction.send(ORDER));
+      server.next().answer(Codes.KEY_USED);
+      assertThat(failureOf(added).kind()).isEqualTo(ClientException.Kind.CONFLICT);
+
+      transaction.rollback();
+      assertThat(server.waiting()).isZero();
+    }
   }
 
   @Test
