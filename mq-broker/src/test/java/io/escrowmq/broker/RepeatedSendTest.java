@@ -34,7 +34,7 @@ final class RepeatedSendTest {
   }
 
   private CompletionStage<SendReceipt> begin(Requests message, boolean repeated) {
-    return fixture.broker.sending().sendRepeatable(message.build(), repeated);
+    return fixture.broker.sending().repeatable().send(message.build(), repeated);
   }
 
   private SendReceipt first(Requests message) {

@@ -19,6 +19,7 @@ import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.RepeatableSends;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -159,7 +160,11 @@ public final class Sending implements SendServices {
   }
 
   @Override
-  public CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
+  public RepeatableSends repeatable() {
+    return this::sendRepeatable;
+  }
+
+  private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
     return Failures.translateStage(() -> {
       parts.gate().checkOpen();
       checks.checkSize(request);

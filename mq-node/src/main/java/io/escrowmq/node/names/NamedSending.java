@@ -3,6 +3,7 @@ package io.escrowmq.node.names;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.RepeatableSends;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -51,8 +52,9 @@ final class NamedSending implements SendServices {
   }
 
   @Override
-  public CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
-    return broker.sending().sendRepeatable(inner(request), repeated).thenApply(this::shown);
+  public RepeatableSends repeatable() {
+    return (request, repeated) ->
+        broker.sending().repeatable().send(inner(request), repeated).thenApply(this::shown);
   }
 
   @Override

@@ -33,23 +33,16 @@ public interface SendServices {
             "Send in a transaction of several messages, whose requests can be repeated."));
   }
 
-  /**
-   * Stores a message once, although its sender tries again when an answer is missing. All tries
-   * have the same unique key, born time and body, and go to the same broker. Unlike {@link
-   * #sendOnce} a first try costs no more than {@link #send}, because the sender says which tries
-   * are later ones. A message is recognised as long as it is stored.
-   *
-   * @param repeated true if an earlier try may have arrived, or may still arrive
-   * @return for a message that was stored before, the receipt of that one
-   */
-  default CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
-    return repeated
-        ? CompletableFuture.failedFuture(
-            new BrokerException(
-                ErrorCode.ILLEGAL_OPERATION,
-                "this listener cannot tell whether it has a message already; nothing was stored",
-                "Look the message up by its unique key."))
-        : send(request);
+  /** Messages whose senders mark their repetitions. */
+  default RepeatableSends repeatable() {
+    return (request, repeated) ->
+        repeated
+            ? CompletableFuture.failedFuture(
+                new BrokerException(
+                    ErrorCode.ILLEGAL_OPERATION,
+                    "this listener cannot tell whether it has a message already; nothing was stored",
+                    "Look the message up by its unique key."))
+            : send(request);
   }
 
   /** Stores several messages for one queue, all or none. */

@@ -74,7 +74,7 @@ final class SendRequests {
             .orElseGet(() ->
                 which == Send.Try.UNTOLD
                     ? sending.send(request)
-                    : sending.sendRepeatable(request, which == Send.Try.LATER));
+                    : sending.repeatable().send(request, which == Send.Try.LATER));
     CompletionStage<Answer> answer = stored.thenApply(this::receipt);
     return which == Send.Try.FIRST ? answer.exceptionallyCompose(Refusals::unlessStored) : answer;
   }

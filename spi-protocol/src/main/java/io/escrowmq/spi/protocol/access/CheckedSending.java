@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.access;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.RepeatableSends;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -72,13 +73,17 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
 
   /** The same holds here. */
   @Override
-  public CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
+  public RepeatableSends repeatable() {
+    return this::sendRepeatable;
+  }
+
+  private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
     return Access.stage(
         () -> {
           requirePub(request);
           requireProducer(request);
         },
-        () -> broker.sending().sendRepeatable(request, repeated));
+        () -> broker.sending().repeatable().send(request, repeated));
   }
 
   private void requirePub(SendRequest request) {
