@@ -57,10 +57,21 @@ final class Exchange implements Call.Receiver {
   }
 
   /** The same request each time, for one broker. */
-  record Ask(Link link, Request request, String what, Set<Integer> others, BooleanSupplier wanted)
+  record Ask(
+      Link link,
+      Request request,
+      String what,
+      Set<Integer> others,
+      BooleanSupplier wanted,
+      boolean isHarmless)
       implements Task {
 
-    /** One that has to succeed. */
+    /** One that changes something. */
+    Ask(Link link, Request request, String what, Set<Integer> others, BooleanSupplier wanted) {
+      this(link, request, what, others, wanted, false);
+    }
+
+    /** One that changes something, and has to succeed. */
     Ask(Link link, Request request, String what) {
       this(link, request, what, Set.of(), () -> true);
     }

@@ -180,7 +180,11 @@ final class Popper {
   private CompletableFuture<Frame> begin(Request request, Set<Integer> others) {
     Transport transport = session.transport();
     long deadline = transport.deadline() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
-    return Exchange.begin(transport, new Fetch(request, others), deadline, false);
+    // Harmless: what a lost answer had comes again by itself.
+    Exchange.Ask ask =
+        new Exchange.Ask(
+            broker.link(), request, "receiving for " + listening, others, this::isWanted, true);
+    return Exchange.begin(transport, ask, deadline, false);
   }
 
   private void ask(Request request, Set<Integer> others, Consumer<Frame> then) {
@@ -219,46 +223,5 @@ final class Popper {
     return Exchange.begin(
         session.transport(),
         new Exchange.Ask(link, request, "leaving the group", Set.of(), () -> link.ready() != null));
-  }
-
-  /** What a lost answer had comes again by itself. */
-  private final class Fetch implements Exchange.Task {
-    private final Request request;
-    private final Set<Integer> others;
-
-    Fetch(Request request, Set<Integer> others) {
-      this.request = request;
-      this.others = others;
-    }
-
-    @Override
-    public Link link() {
-      return broker.link();
-    }
-
-    @Override
-    public Request request(boolean repeated) {
-      return request;
-    }
-
-    @Override
-    public String what() {
-      return "receiving for " + listening;
-    }
-
-    @Override
-    public boolean isHarmless() {
-      return true;
-    }
-
-    @Override
-    public boolean expects(int code) {
-      return code == Codes.SUCCESS || others.contains(code);
-    }
-
-    @Override
-    public boolean isWanted() {
-      return Popper.this.isWanted();
-    }
   }
 }

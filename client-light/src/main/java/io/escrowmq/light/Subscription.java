@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,8 +34,7 @@ public final class Subscription implements AutoCloseable {
   private final Session session;
   private final Listening listening;
   private final Workers workers;
-  private final List<Popper> poppers = new CopyOnWriteArrayList<>();
-  private final Map<Link, Popper> byBroker = new ConcurrentHashMap<>();
+  private final Map<Link, Popper> poppers = new ConcurrentHashMap<>();
   private final Consumer<Subscription> onClose;
   private final AtomicBoolean looking = new AtomicBoolean();
   private volatile @Nullable Future<?> care;
@@ -51,7 +49,8 @@ public final class Subscription implements AutoCloseable {
     this.session = session;
     this.listening = listening;
     this.onClose = onClose;
-    this.workers = new Workers(session, listening, calling, () -> poppers.forEach(Popper::resume));
+    this.workers =
+        new Workers(session, listening, calling, () -> poppers.values().forEach(Popper::resume));
   }
 
   void start() {
@@ -76,8 +75,9 @@ public final class Subscription implements AutoCloseable {
     if (route != null) {
       List<Link> readable =
           route.shares().stream().filter(Route.Share::readable).map(Route.Share::broker).toList();
-      readable.forEach(broker -> byBroker.computeIfAbsent(broker, this::popperOf));
-      byBroker.forEach((broker, popper) -> popper.listed(readable.contains(broker)));
+      readable.forEach(broker ->
+          poppers.computeIfAbsent(broker, link -> new Popper(session, listening, workers, link)));
+      poppers.forEach((broker, popper) -> popper.listed(readable.contains(broker)));
     }
     looking.set(false);
   }
@@ -97,12 +97,6 @@ public final class Subscription implements AutoCloseable {
         : null;
   }
 
-  private Popper popperOf(Link broker) {
-    Popper popper = new Popper(session, listening, workers, broker);
-    poppers.add(popper);
-    return popper;
-  }
-
   /**
    * Why it receives nothing, or not from all brokers, for a health check: a refusal, no answer
    * within the client's time-out, or a listener that hangs. Empty while all is well, also if the
@@ -110,7 +104,8 @@ public final class Subscription implements AutoCloseable {
    */
   public Optional<ClientException> trouble() {
     return Optional.ofNullable(trouble)
-        .or(() -> poppers.stream().flatMap(popper -> popper.trouble().stream()).findFirst());
+        .or(() ->
+            poppers.values().stream().flatMap(popper -> popper.trouble().stream()).findFirst());
   }
 
   /**
@@ -144,13 +139,15 @@ public final class Subscription implements AutoCloseable {
     if (!workers.awaitSettled(System.nanoTime() + FAREWELL_NANOS)) {
       log.warn("{} has ended with messages unfinished; they come again", workers);
     }
-    poppers.forEach(popper ->
-        Futures.then(
-            popper.leave(),
-            (answer, failure) -> {
-              if (failure != null) {
-                log.debug("{} stays a member until its connection ends", listening, failure);
-              }
-            }));
+    poppers
+        .values()
+        .forEach(popper ->
+            Futures.then(
+                popper.leave(),
+                (answer, failure) -> {
+                  if (failure != null) {
+                    log.debug("{} stays a member until its connection ends", listening, failure);
+                  }
+                }));
   }
 }

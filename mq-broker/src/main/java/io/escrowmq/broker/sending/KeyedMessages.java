@@ -77,7 +77,7 @@ public final class KeyedMessages {
           return held.isPresent()
               ? answer(held.get(), again, waiting(held.get(), id))
               : visible(id, again)
-                  .map(it -> answer(it, again, receipt(it, it.queueOffset(), it.position())))
+                  .map(it -> answer(it, again, receiptOf(it)))
                   .orElseGet(SentOnce.Deleted::new);
         },
         background.workers());
@@ -113,6 +113,11 @@ public final class KeyedMessages {
   /** No address yet: a number that no message has, so that ids stay distinct. */
   private static SendReceipt waiting(Message message, HoldId id) {
     return receipt(message, 0, id.low() >>> 1);
+  }
+
+  /** The receipt of a message that was read from its queue. */
+  static SendReceipt receiptOf(Message visible) {
+    return receipt(visible, visible.queueOffset(), visible.position());
   }
 
   private static SendReceipt receipt(Message message, long queueOffset, long position) {

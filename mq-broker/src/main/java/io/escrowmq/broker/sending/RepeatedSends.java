@@ -13,7 +13,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -123,12 +122,6 @@ public final class RepeatedSends {
 
   private CompletionStage<SendReceipt> known(Message stored) {
     counters.repeated.increment();
-    return CompletableFuture.completedStage(
-        new SendReceipt(
-            stored.queue(),
-            stored.queueOffset(),
-            List.of(stored.position()),
-            stored.uniqueKey().orElseThrow(),
-            Optional.empty()));
+    return CompletableFuture.completedStage(KeyedMessages.receiptOf(stored));
   }
 }
