@@ -1,5 +1,8 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Request;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

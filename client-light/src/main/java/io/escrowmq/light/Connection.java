@@ -1,5 +1,10 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.Call;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Frames;
+import io.escrowmq.light.internal.Request;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,11 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.Signer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Receipt;
+import io.escrowmq.light.internal.StoredMessage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

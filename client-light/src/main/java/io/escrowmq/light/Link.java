@@ -1,5 +1,9 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.Call;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Request;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Properties;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Call;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -2,6 +2,9 @@ package io.escrowmq.light;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.Request;
 import java.time.Instant;
 import java.util.Optional;
 

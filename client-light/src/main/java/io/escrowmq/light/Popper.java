@@ -1,5 +1,11 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.Receipt;
+import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.StoredMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -2,6 +2,8 @@ package io.escrowmq.light;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.StoredMessage;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;

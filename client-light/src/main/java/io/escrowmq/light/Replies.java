@@ -1,5 +1,10 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.StoredMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

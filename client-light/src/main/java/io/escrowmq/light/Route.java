@@ -1,5 +1,7 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,5 +1,9 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

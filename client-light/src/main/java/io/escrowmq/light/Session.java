@@ -1,5 +1,9 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.Request;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;

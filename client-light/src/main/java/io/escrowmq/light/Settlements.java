@@ -1,5 +1,9 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Receipt;
+import io.escrowmq.light.internal.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +65,9 @@ final class Settlements {
       if (some.isEmpty()) {
         telling.set(false);
       } else {
-        Request request = Receipt.acknowledgement(listening.selection(), link.name(), some);
+        Request request =
+            Receipt.acknowledgement(
+                listening.selection().group(), listening.selection().topic(), link.name(), some);
         Futures.then(
             session.ask(link, request, "acknowledging " + some.size() + " messages"),
             (answer, failure) -> told(some.size(), answer, failure));
@@ -82,7 +88,12 @@ final class Settlements {
 
   /** The new receipt; empty if the message is no longer this client's. */
   CompletableFuture<Optional<Receipt>> change(Receipt receipt, Duration invisible) {
-    Request request = receipt.change(listening.selection(), link.name(), invisible.toMillis());
+    Request request =
+        receipt.change(
+            listening.selection().group(),
+            listening.selection().topic(),
+            link.name(),
+            invisible.toMillis());
     Exchange.Ask ask =
         new Exchange.Ask(link, request, "changing a lease", Set.of(Codes.NO_MESSAGE), () -> true);
     return Exchange.begin(session.transport(), ask)

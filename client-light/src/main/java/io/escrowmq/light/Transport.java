@@ -1,5 +1,8 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.Signer;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.StoredMessage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;

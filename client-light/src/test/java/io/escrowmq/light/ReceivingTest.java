@@ -2,6 +2,8 @@ package io.escrowmq.light;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;

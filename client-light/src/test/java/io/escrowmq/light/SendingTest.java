@@ -3,6 +3,7 @@ package io.escrowmq.light;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.light.internal.Codes;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,20 +16,20 @@ import javax.crypto.spec.SecretKeySpec;
  * Signs requests as RocketMQ's clients do: the values of all fields in the order of their names and
  * then the body, under HMAC-SHA1 with the user's secret. Thread-safe.
  */
-final class Signer {
+public final class Signer {
 
   private static final String ALGORITHM = "HmacSHA1";
 
   private final String user;
   private final SecretKeySpec key;
 
-  Signer(String user, String secret) {
+  public Signer(String user, String secret) {
     this.user = user;
     this.key = new SecretKeySpec(secret.getBytes(UTF_8), ALGORITHM);
   }
 
   /** The request's fields, with user and signature. */
-  List<String> fieldsOf(Request request) {
+  public List<String> fieldsOf(Request request) {
     List<String> fields = new ArrayList<>(request.fields());
     Collections.addAll(fields, "AccessKey", user);
     Map<String, String> sorted = new TreeMap<>();

@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Writes and reads frames, as {@code docs/formats/remoting.md} draws them. Stateless. */
-final class Frames {
+public final class Frames {
 
   /**
    * Above the largest answer to a pop, and below what a peer with another protocol seems to say.
    */
-  static final int MOST_FRAME_BYTES = 512 << 20;
+  public static final int MOST_FRAME_BYTES = 512 << 20;
 
   /** More is allocated only as it arrives. */
   private static final int TRUSTED_BYTES = 8 << 20;
@@ -41,7 +41,8 @@ final class Frames {
    *
    * @param fields names and values in turns
    */
-  static ByteBuffer head(int code, int opaque, int flag, List<String> fields, int bodyBytes) {
+  public static ByteBuffer head(
+      int code, int opaque, int flag, List<String> fields, int bodyBytes) {
     return code <= Short.MAX_VALUE
         ? binaryHead(code, opaque, flag, fields, bodyBytes)
         : jsonHead(code, opaque, flag, fields, bodyBytes);
@@ -91,7 +92,7 @@ final class Frames {
    * @throws ProtocolException if the bytes are no frame
    * @throws EOFException if the stream ends
    */
-  static Frame read(InputStream in) throws IOException {
+  public static Frame read(InputStream in) throws IOException {
     ByteBuffer prefix = read(in, PREFIX_BYTES);
     int length = prefix.getInt();
     int encoding = prefix.get(Integer.BYTES);
@@ -152,20 +153,20 @@ final class Frames {
   }
 
   /** The next bytes of a buffer on the heap, as UTF-8. */
-  static String text(ByteBuffer from, int length) {
+  public static String text(ByteBuffer from, int length) {
     int at = from.arrayOffset() + from.position();
     skip(from, length);
     return new String(from.array(), at, length, UTF_8);
   }
 
   /** A view of the next bytes. */
-  static ByteBuffer take(ByteBuffer from, int length) {
+  public static ByteBuffer take(ByteBuffer from, int length) {
     int at = from.position();
     skip(from, length);
     return from.slice(at, length);
   }
 
-  static void skip(ByteBuffer from, int length) {
+  public static void skip(ByteBuffer from, int length) {
     if (length < 0 || length > from.remaining()) {
       throw new IllegalArgumentException(
           "a length of " + length + " bytes where " + from.remaining() + " are left");

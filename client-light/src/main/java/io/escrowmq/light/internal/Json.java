@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -13,7 +13,7 @@ import java.util.Map;
  * @param members of an object
  * @param items of an array
  */
-record Json(String text, Map<String, Json> members, List<Json> items) {
+public record Json(String text, Map<String, Json> members, List<Json> items) {
 
   private static final Json NOTHING = new Json("", Map.of(), List.of());
   private static final int DEEPEST = 32;
@@ -23,7 +23,7 @@ record Json(String text, Map<String, Json> members, List<Json> items) {
    *
    * @throws IllegalArgumentException if it is no JSON
    */
-  static Json parse(String text) {
+  public static Json parse(String text) {
     Parser parser = new Parser(text);
     Json value = parser.value(0);
     if (parser.peek() != Parser.END) {
@@ -33,7 +33,7 @@ record Json(String text, Map<String, Json> members, List<Json> items) {
   }
 
   /** A text as a string of JSON. */
-  static String quote(String text) {
+  public static String quote(String text) {
     StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
     for (int i = 0; i < text.length(); i++) {
       char next = text.charAt(i);
@@ -46,12 +46,12 @@ record Json(String text, Map<String, Json> members, List<Json> items) {
     return quoted.append('"').toString();
   }
 
-  Json get(String name) {
+  public Json get(String name) {
     return members.getOrDefault(name, NOTHING);
   }
 
   /** 0 if it is missing; throws {@link IllegalArgumentException} if it is something else. */
-  int number() {
+  public int number() {
     return text.isEmpty() ? 0 : Integer.parseInt(text);
   }
 

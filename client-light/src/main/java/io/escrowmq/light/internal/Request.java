@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What is asked of a server. Filled by one thread, and not changed once it was sent. */
-final class Request {
+public final class Request {
 
   /** How long the first try of a request waits for its answer, unless it says otherwise. */
-  static final long USUAL_LIMIT_MS = 3_000;
+  public static final long USUAL_LIMIT_MS = 3_000;
 
   private static final byte[] EMPTY = {};
 
@@ -18,52 +18,52 @@ final class Request {
   private byte[] body = EMPTY;
   private long limitMs = USUAL_LIMIT_MS;
 
-  Request(int code) {
+  public Request(int code) {
     this.code = code;
   }
 
-  Request with(String name, String value) {
+  public Request with(String name, String value) {
     fields.add(name);
     fields.add(value);
     return this;
   }
 
-  Request with(String name, long value) {
+  public Request with(String name, long value) {
     return with(name, Long.toString(value));
   }
 
-  Request with(String name, boolean value) {
+  public Request with(String name, boolean value) {
     return with(name, Boolean.toString(value));
   }
 
-  Request withBody(byte[] bytes) {
+  public Request withBody(byte[] bytes) {
     body = bytes;
     return this;
   }
 
-  Request withBody(String json) {
+  public Request withBody(String json) {
     return withBody(json.getBytes(UTF_8));
   }
 
-  Request within(long ms) {
+  public Request within(long ms) {
     limitMs = ms;
     return this;
   }
 
-  int code() {
+  public int code() {
     return code;
   }
 
   /** Names and values in turns. */
-  List<String> fields() {
+  public List<String> fields() {
     return fields;
   }
 
-  byte[] body() {
+  public byte[] body() {
     return body;
   }
 
-  long limitMs() {
+  public long limitMs() {
     return limitMs;
   }
 }

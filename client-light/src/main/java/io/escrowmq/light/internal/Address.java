@@ -1,10 +1,10 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Where a server listens. The name is looked up anew for each connection. */
-record Address(String host, int port) {
+public record Address(String host, int port) {
 
   /** Apache RocketMQ writes IPv6 addresses without brackets. */
   private static final Pattern FORM = Pattern.compile("\\[?([\\w.:%-]+)]?:(\\d{1,5})");
@@ -12,7 +12,7 @@ record Address(String host, int port) {
   private static final int HIGHEST_PORT = 65_535;
 
   /** Throws {@link IllegalArgumentException} if it is not {@code host:port}. */
-  static Address parse(String text) {
+  public static Address parse(String text) {
     Matcher parts = FORM.matcher(text.strip());
     int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
     if (port < 1 || port > HIGHEST_PORT) {

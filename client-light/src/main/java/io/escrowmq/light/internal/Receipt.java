@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import java.util.ArrayList;
 import java.util.Base64;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param pop what the messages of one queue in one answer share
  * @param endsNanos when others may get the message, by {@link System#nanoTime}
  */
-record Receipt(Pop pop, long offset, long endsNanos) {
+public record Receipt(Pop pop, long offset, long endsNanos) {
 
   /** Brokers take no longer a set of bits. */
   private static final int MOST_DISTANCE = 32 * 1024;
@@ -30,7 +30,7 @@ record Receipt(Pop pop, long offset, long endsNanos) {
    * @param start the offset of the first message
    * @param retry "0", unless Apache RocketMQ has copied the message into a retry topic
    */
-  record Pop(
+  public record Pop(
       int queue, long start, long popTimeMs, long invisibleMs, long generation, String retry) {
 
     /** As an answer to a pop, or to the change of a lease, says it. */
@@ -50,7 +50,7 @@ record Receipt(Pop pop, long offset, long endsNanos) {
   }
 
   /** Those of the messages in the answer to a pop, in their order. */
-  static List<Receipt> allOf(Frame answer, List<StoredMessage> messages) {
+  public static List<Receipt> allOf(Frame answer, List<StoredMessage> messages) {
     Map<Integer, Pop> pops = new HashMap<>();
     for (String entry : answer.field("startOffsetInfo").split(";", -1)) {
       String[] parts = entry.split(" ", -1);
@@ -95,11 +95,11 @@ record Receipt(Pop pop, long offset, long endsNanos) {
   }
 
   /** Asks that the message be invisible to the group for so long from now on. */
-  Request change(Listening.Selection of, String broker, long invisibleMs) {
+  public Request change(String group, String origin, String broker, long invisibleMs) {
     String topic =
         pop.retry().equals("0")
-            ? of.topic()
-            : "%RETRY%" + of.group() + (pop.retry().equals("1") ? "_" : "+") + of.topic();
+            ? origin
+            : "%RETRY%" + group + (pop.retry().equals("1") ? "_" : "+") + origin;
     String text =
         Stream.of(
                 pop.start(),
@@ -113,7 +113,7 @@ record Receipt(Pop pop, long offset, long endsNanos) {
             .map(String::valueOf)
             .collect(Collectors.joining(" "));
     return new Request(Codes.CHANGE_LEASE)
-        .with("consumerGroup", of.group())
+        .with("consumerGroup", group)
         .with("topic", topic)
         .with("queueId", pop.queue())
         .with("offset", offset)
@@ -122,12 +122,13 @@ record Receipt(Pop pop, long offset, long endsNanos) {
   }
 
   /** The receipt that takes the place of this one after such a change. */
-  Receipt changedBy(Frame answer) {
+  public Receipt changedBy(Frame answer) {
     return new Receipt(Pop.of(answer, pop.queue(), offset, pop.retry()), offset, endOf(answer));
   }
 
   /** Says that these messages are done. */
-  static Request acknowledgement(Listening.Selection of, String broker, List<Receipt> receipts) {
+  public static Request acknowledgement(
+      String group, String topic, String broker, List<Receipt> receipts) {
     Map<Pop, BitSet> bits = new LinkedHashMap<>();
     for (Receipt receipt : receipts) {
       long distance = receipt.offset() - receipt.pop().start();
@@ -141,9 +142,9 @@ record Receipt(Pop pop, long offset, long endsNanos) {
     String separator = ",\"acks\":[";
     for (Map.Entry<Pop, BitSet> entry : bits.entrySet()) {
       Pop pop = entry.getKey();
-      json.append(separator).append("{\"c\":").append(Json.quote(of.group()));
+      json.append(separator).append("{\"c\":").append(Json.quote(group));
       json.append(",\"t\":")
-          .append(Json.quote(of.topic()))
+          .append(Json.quote(topic))
           .append(",\"r\":")
           .append(Json.quote(pop.retry()));
       json.append(",\"so\":").append(pop.start()).append(",\"q\":").append(pop.queue());

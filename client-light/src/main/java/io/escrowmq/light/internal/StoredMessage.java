@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.zip.InflaterInputStream;
  * @param earlierAttempts deliveries to the group before this one
  * @param body as it is stored, perhaps compressed; a view of the frame
  */
-record StoredMessage(
+public record StoredMessage(
     String topic,
     int queue,
     long offset,
@@ -27,7 +27,7 @@ record StoredMessage(
     String properties) {
 
   /** A body that is larger when it is unpacked is refused. */
-  static final int MOST_UNPACKED_BYTES = 64 << 20;
+  public static final int MOST_UNPACKED_BYTES = 64 << 20;
 
   private static final int MAGIC_OF_LONG_TOPICS = 0xDAA320AB;
   private static final int COMPRESSED = 0x1;
@@ -41,7 +41,7 @@ record StoredMessage(
    *
    * @throws IllegalArgumentException if their lengths do not add up
    */
-  static List<StoredMessage> allOf(ByteBuffer bytes) {
+  public static List<StoredMessage> allOf(ByteBuffer bytes) {
     ByteBuffer in = bytes.duplicate();
     List<StoredMessage> all = new ArrayList<>();
     try {
@@ -86,7 +86,7 @@ record StoredMessage(
    *
    * @throws IllegalStateException if it cannot be unpacked
    */
-  static byte[] unpack(ByteBuffer body, int systemFlag) {
+  public static byte[] unpack(ByteBuffer body, int systemFlag) {
     int from = body.arrayOffset() + body.position();
     if ((systemFlag & COMPRESSED) == 0) {
       return Arrays.copyOfRange(body.array(), from, from + body.remaining());

@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -10,31 +10,31 @@ import java.util.Map;
  * @param remark the reason of a refusal; may be empty
  * @param body on the heap, and this frame's alone
  */
-record Frame(
+public record Frame(
     int code, int opaque, int flag, String remark, Map<String, String> fields, ByteBuffer body) {
 
-  static final int ANSWER = 1;
-  static final int ONE_WAY = 2;
+  public static final int ANSWER = 1;
+  public static final int ONE_WAY = 2;
 
-  boolean isAnswer() {
+  public boolean isAnswer() {
     return (flag & ANSWER) != 0;
   }
 
-  boolean wantsAnswer() {
+  public boolean wantsAnswer() {
     return (flag & (ANSWER | ONE_WAY)) == 0;
   }
 
   /** Empty if there is none. */
-  String field(String name) {
+  public String field(String name) {
     return fields.getOrDefault(name, "");
   }
 
   /** Throws {@link IllegalArgumentException} if there is no such number. */
-  long number(String name) {
+  public long number(String name) {
     return Long.parseLong(field(name));
   }
 
-  Json json() {
+  public Json json() {
     return Json.parse(Frames.text(body.duplicate(), body.remaining()));
   }
 }

@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -6,10 +6,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** One try of a request on one connection. Thread-safe. */
-final class Call {
+public final class Call {
 
   /** Hears how a call ended, once. Must not block. */
-  interface Receiver {
+  public interface Receiver {
     void answered(Frame answer);
 
     /**
@@ -28,32 +28,32 @@ final class Call {
   private final Receiver receiver;
 
   /** A frame. */
-  record Bytes(ByteBuffer head, ByteBuffer body) {}
+  public record Bytes(ByteBuffer head, ByteBuffer body) {}
 
-  Call(Bytes frame, long limitNanos, Receiver receiver) {
+  public Call(Bytes frame, long limitNanos, Receiver receiver) {
     this.unwritten = new AtomicReference<>(frame);
     this.limitNanos = limitNanos;
     this.receiver = receiver;
   }
 
   /** What is to be written; null if the call has ended meanwhile. */
-  @Nullable Bytes take() {
+  public @Nullable Bytes take() {
     return unwritten.getAndSet(null);
   }
 
-  long ageNanos(long nowNanos) {
+  public long ageNanos(long nowNanos) {
     return nowNanos - sinceNanos;
   }
 
-  long limitNanos() {
+  public long limitNanos() {
     return limitNanos;
   }
 
-  void answered(Frame answer) {
+  public void answered(Frame answer) {
     receiver.answered(answer);
   }
 
-  void lost(IOException why) {
+  public void lost(IOException why) {
     receiver.lost(why, take() == null);
   }
 }

@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -11,20 +11,20 @@ import java.util.Set;
  * The properties of a message as the protocol writes them, {@code name 0x01 value 0x02 ...}, and
  * the names that are not the application's (source: {@code MessageConst} of Apache RocketMQ 5.x).
  */
-final class Properties {
+public final class Properties {
 
-  static final String ID = "UNIQ_KEY";
-  static final String TAG = "TAGS";
-  static final String KEYS = "KEYS";
-  static final String ORDERING_KEY = "__SHARDINGKEY";
-  static final String IDEMPOTENCY_KEY = "EMQ_IDEMPOTENCY_KEY";
-  static final String DELIVER_AT = "TIMER_DELIVER_MS";
-  static final String CORRELATION = "CORRELATION_ID";
-  static final String REPLY_TO = "REPLY_TO_CLIENT";
-  static final String PATIENCE = "TTL";
-  static final String CLUSTER = "CLUSTER";
-  static final String TYPE = "MSG_TYPE";
-  static final String RECEIPT = "POP_CK";
+  public static final String ID = "UNIQ_KEY";
+  public static final String TAG = "TAGS";
+  public static final String KEYS = "KEYS";
+  public static final String ORDERING_KEY = "__SHARDINGKEY";
+  public static final String IDEMPOTENCY_KEY = "EMQ_IDEMPOTENCY_KEY";
+  public static final String DELIVER_AT = "TIMER_DELIVER_MS";
+  public static final String CORRELATION = "CORRELATION_ID";
+  public static final String REPLY_TO = "REPLY_TO_CLIENT";
+  public static final String PATIENCE = "TTL";
+  public static final String CLUSTER = "CLUSTER";
+  public static final String TYPE = "MSG_TYPE";
+  public static final String RECEIPT = "POP_CK";
 
   private static final char NAME_END = '\u0001';
   private static final char VALUE_END = '\u0002';
@@ -47,19 +47,19 @@ final class Properties {
 
   private Properties() {}
 
-  static boolean isReserved(String name) {
+  public static boolean isReserved(String name) {
     return RESERVED.contains(name) || RESERVED_PREFIXES.stream().anyMatch(name::startsWith);
   }
 
   /** The text with one more property; an earlier one of that name is left out. */
-  static String with(String text, String name, String value) {
+  public static String with(String text, String name, String value) {
     int at = indexOf(text, name);
     String others = at < 0 ? text : text.substring(0, at) + text.substring(endOf(text, at) + 1);
     return others + name + NAME_END + value + VALUE_END;
   }
 
   /** Of a name that is there twice, the last value counts. */
-  static Optional<String> find(String text, String name) {
+  public static Optional<String> find(String text, String name) {
     int at = indexOf(text, name);
     return at < 0
         ? Optional.empty()
@@ -83,7 +83,7 @@ final class Properties {
   }
 
   /** Those of the application, in their order. */
-  static Map<String, String> own(String text) {
+  public static Map<String, String> own(String text) {
     Map<String, String> own = new LinkedHashMap<>();
     for (String property : text.split(String.valueOf(VALUE_END), -1)) {
       int end = property.indexOf(NAME_END);
@@ -100,7 +100,7 @@ final class Properties {
    * @throws IllegalArgumentException if it is empty, or has a control character or half of a
    *     surrogate pair
    */
-  static String checked(String what, String text) {
+  public static String checked(String what, String text) {
     boolean fit = !text.isEmpty();
     for (int at = 0; fit && at < text.length(); at = text.offsetByCodePoints(at, 1)) {
       int next = text.codePointAt(at);
