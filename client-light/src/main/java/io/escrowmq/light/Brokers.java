@@ -1,10 +1,14 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Json;
 import io.escrowmq.light.internal.Request;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -19,7 +23,7 @@ final class Brokers implements Link.Owner {
   private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Transport transport;
-  private final Request heartbeat;
+  private final String clientId;
   private final Requests requests;
   private final Consumer<String> refresh;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
@@ -27,6 +31,7 @@ final class Brokers implements Link.Owner {
   /** For each broker a topic whose route tells where it is. */
   private final Map<String, String> topics = new ConcurrentHashMap<>();
 
+  private final Set<String> producerGroups = ConcurrentHashMap.newKeySet();
   private volatile @Nullable String everyBroker;
   private long greetedNanos = System.nanoTime();
   private long searchedNanos = greetedNanos;
@@ -37,9 +42,9 @@ final class Brokers implements Link.Owner {
     int asked(Link from, Frame request);
   }
 
-  Brokers(Transport transport, Request heartbeat, Requests requests, Consumer<String> refresh) {
+  Brokers(Transport transport, String clientId, Requests requests, Consumer<String> refresh) {
     this.transport = transport;
-    this.heartbeat = heartbeat;
+    this.clientId = clientId;
     this.requests = requests;
     this.refresh = refresh;
   }
@@ -50,6 +55,23 @@ final class Brokers implements Link.Owner {
     Link link = links.computeIfAbsent(name, unused -> new Link(name, address, transport, this));
     link.isAt(address);
     return link;
+  }
+
+  /** One that a route has named. */
+  Link named(String name) {
+    Link link = links.get(name);
+    if (link == null) {
+      throw new ClientException(
+          ClientException.Kind.REFUSED, "no route has named a broker " + name);
+    }
+    return link;
+  }
+
+  /** Tells every broker, now and whenever it connects, that this client is in a producer group. */
+  void produceAs(String group) {
+    if (producerGroups.add(group)) {
+      links.values().forEach(Link::greetAgain);
+    }
   }
 
   /**
@@ -87,7 +109,15 @@ final class Brokers implements Link.Owner {
 
   @Override
   public Request greeting() {
-    return heartbeat;
+    List<String> producers =
+        producerGroups.stream().map(group -> "{\"groupName\":" + Json.quote(group) + "}").toList();
+    return new Request(Codes.HEARTBEAT)
+        .withBody(
+            "{\"clientID\":"
+                + Json.quote(clientId)
+                + ",\"producerDataSet\":"
+                + producers
+                + ",\"consumerDataSet\":[]}");
   }
 
   @Override

@@ -2,8 +2,12 @@ package io.escrowmq.light;
 
 import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Properties;
 import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.StoredMessage;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +25,7 @@ final class CheckBacks {
   private static final int MOST_WAITING = 2_000;
 
   private final Transport transport;
-  private final String group;
-  private final CheckBack application;
+  private final Map<String, Answers> byGroup = new ConcurrentHashMap<>();
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
           THREADS,
@@ -33,11 +36,23 @@ final class CheckBacks {
           Transport.daemons("check-back"),
           (question, pool) -> log.debug("A question about a transaction is left to come again"));
 
-  CheckBacks(Transport transport, String group, CheckBack application) {
+  /** Answers for one producer group. May block. */
+  @FunctionalInterface
+  interface Answers {
+    Outcome outcomeOf(String key, StoredMessage held) throws Exception;
+  }
+
+  CheckBacks(Transport transport) {
     this.transport = transport;
-    this.group = group;
-    this.application = application;
     threads.allowCoreThreadTimeOut(true);
+  }
+
+  /** Throws {@link IllegalStateException} if somebody answers for the group already. */
+  void add(String group, Answers answers) {
+    if (byGroup.putIfAbsent(group, answers) != null) {
+      throw new IllegalStateException(
+          "this client answers for producer group " + group + " already");
+    }
   }
 
   /** Does not block. */
@@ -47,18 +62,22 @@ final class CheckBacks {
 
   private void answer(Link broker, Frame question) {
     String key = question.field("transactionId");
-    // A half message of an official producer in this group has an id that the application never
-    // chose: not to know it says nothing.
-    boolean ours = question.field("topic").equals(Codes.TRANSACTION_TOPIC);
+    StoredMessage held = StoredMessage.allOf(question.body()).get(0);
+    String group = held.property(Properties.PRODUCER_GROUP).orElse("");
+    Answers answers = byGroup.get(group);
+    if (answers == null) {
+      return;
+    }
     Request end =
         new Request(Codes.END_TRANSACTION)
             .with("producerGroup", group)
+            .with("topic", held.topic())
             .with("tranStateTableOffset", question.field("tranStateTableOffset"))
             .with("commitLogOffset", question.field("commitLogOffset"))
             .with("msgId", question.field("msgId"))
             .with("transactionId", key)
             .with("fromTransactionCheck", true)
-            .with("commitOrRollback", numberOf(ours ? outcomeOf(key) : Outcome.UNKNOWN));
+            .with("commitOrRollback", numberOf(outcomeOf(answers, key, held)));
     Futures.then(
         Exchange.begin(
             transport, new Exchange.Ask(broker, end, "answering for transaction " + key)),
@@ -69,9 +88,9 @@ final class CheckBacks {
         });
   }
 
-  private Outcome outcomeOf(String key) {
+  private static Outcome outcomeOf(Answers answers, String key, StoredMessage held) {
     try {
-      return Objects.requireNonNull(application.outcomeOf(key), "the outcome is null");
+      return Objects.requireNonNull(answers.outcomeOf(key, held), "the outcome is null");
     } catch (Exception e) { // whatever the application throws
       log.warn("The check-back failed for transaction {}: it is asked again later", key, e);
       return Outcome.UNKNOWN;
@@ -80,8 +99,8 @@ final class CheckBacks {
 
   private static int numberOf(Outcome outcome) {
     return switch (outcome) {
-      case COMMIT -> 8;
-      case ROLLBACK -> 12;
+      case COMMIT -> Codes.COMMIT;
+      case ROLLBACK -> Codes.ROLLBACK;
       case UNKNOWN -> 0;
     };
   }

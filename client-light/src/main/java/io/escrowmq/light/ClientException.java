@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Codes;
 import org.jspecify.annotations.Nullable;
 
 /** Something that was asked of a server did not happen, or is not known to have happened. */
@@ -8,6 +9,7 @@ public final class ClientException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final Kind kind;
+  private final int code;
 
   /** What a program can do about it. */
   public enum Kind {
@@ -31,13 +33,23 @@ public final class ClientException extends RuntimeException {
     NO_REPLY
   }
 
-  ClientException(Kind kind, String message, @Nullable Throwable cause) {
+  ClientException(Kind kind, int code, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.kind = kind;
+    this.code = code;
+  }
+
+  ClientException(Kind kind, String message, @Nullable Throwable cause) {
+    this(kind, Codes.NONE, message, cause);
   }
 
   ClientException(Kind kind, String message) {
     this(kind, message, null);
+  }
+
+  /** The protocol's code of the last refusal; {@link Codes#NONE} if there was none. */
+  int code() {
+    return code;
   }
 
   /** Why, for programs. */

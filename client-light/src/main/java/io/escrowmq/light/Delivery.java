@@ -14,12 +14,12 @@ final class Delivery {
   /** So two renewals may fail. */
   private static final int RENEWALS_PER_LEASE = 3;
 
-  private final List<Lease> leases;
+  private final List<Held> leases;
   private final AtomicInteger open;
   private volatile long progressNanos = System.nanoTime();
   private long renewedNanos = progressNanos;
 
-  Delivery(List<Lease> leases) {
+  Delivery(List<Held> leases) {
     this.leases = leases;
     this.open = new AtomicInteger(leases.size());
   }

@@ -3,7 +3,6 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.Address;
 import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Json;
 import io.escrowmq.light.internal.Properties;
 import io.escrowmq.light.internal.Signer;
 import java.time.Duration;
@@ -34,8 +33,8 @@ public final class EscrowClient implements AutoCloseable {
 
   private final Session session;
   private final Sender sender;
-  private final Replies replies = new Replies();
-  private final @Nullable CheckBacks checkBacks;
+  private final CheckBacks checkBacks;
+  private final @Nullable Transactions transactions;
   private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
   private volatile boolean closing;
 
@@ -44,16 +43,25 @@ public final class EscrowClient implements AutoCloseable {
         new Transport(settings.tls, settings.signer, settings.timeout, settings.events);
     Session.Ids ids = new Session.Ids();
     String clientId = "light-" + ProcessHandle.current().pid() + "-" + ids.next();
-    String group = settings.producerGroup;
+    Routes routes = new Routes(transport, settings.servers, clientId, this::asked);
     // Also without transactions: Apache RocketMQ passes replies only to producers.
-    String producers = "{\"groupName\":" + Json.quote(group) + "}";
-    this.checkBacks =
-        settings.checkBack == null ? null : new CheckBacks(transport, group, settings.checkBack);
-    Routes routes =
-        new Routes(
-            transport, settings.servers, Session.heartbeat(clientId, producers, ""), this::asked);
-    this.session = new Session(transport, routes, ids, clientId, group);
+    routes.brokers().produceAs(settings.producerGroup);
+    this.checkBacks = new CheckBacks(transport);
+    this.session =
+        new Session(
+            transport,
+            routes,
+            ids,
+            clientId,
+            settings.producerGroup,
+            new ConcurrentHashMap<>(),
+            new Replies());
     this.sender = new Sender(session);
+    routes.start();
+    this.transactions =
+        settings.checkBack == null
+            ? null
+            : transactions(settings.producerGroup, settings.checkBack);
   }
 
   /**
@@ -115,8 +123,41 @@ public final class EscrowClient implements AutoCloseable {
    *     else as {@link #send}
    */
   public byte[] request(Outgoing message, Duration patience) {
+    return new Wire(this).request(message, patience).body();
+  }
+
+  /**
+   * Transactions of a producer group, and answers for them from now on: as {@link
+   * Builder#transactions}, for an application that learns the group's name later, or has several.
+   *
+   * @throws IllegalStateException if this client answers for the group already
+   */
+  public Transactions transactions(String group, CheckBack answers) {
+    Objects.requireNonNull(answers, "answers");
+    // A half message of an official producer in this group has an id that the application never
+    // chose: not to know it says nothing.
+    answerFor(
+        group,
+        (key, held) ->
+            held.topic().equals(Codes.TRANSACTION_TOPIC)
+                ? answers.outcomeOf(key)
+                : Outcome.UNKNOWN);
+    return new Transactions(this, group, session.transport().timeout());
+  }
+
+  void answerFor(String group, CheckBacks.Answers answers) {
     requireUsable();
-    return replies.request(session, sender, message, positive("the patience", patience));
+    checkBacks.add(Properties.checked("the producer group", group), answers);
+    session.routes().brokers().produceAs(group);
+    session.routes().brokers().keepAll(Codes.TRANSACTION_TOPIC);
+  }
+
+  Session session() {
+    return session;
+  }
+
+  Sender sender() {
+    return sender;
   }
 
   /**
@@ -127,12 +168,11 @@ public final class EscrowClient implements AutoCloseable {
    * @throws IllegalStateException if the client was started without {@link Builder#transactions}
    */
   public Transaction begin(String key) {
-    requireUsable();
-    if (checkBacks == null) {
+    if (transactions == null) {
       throw new IllegalStateException(
           "nobody would answer for this transaction after a crash: start the client with transactions(group, checkBack)");
     }
-    return new Transaction(session, Properties.checked("the key of a transaction", key));
+    return transactions.begin(key);
   }
 
   /** Has a listener get messages one by one, until the subscription or the client is closed. */
@@ -144,11 +184,13 @@ public final class EscrowClient implements AutoCloseable {
    * Has a listener get the messages that are there, several at a time; it does not wait for more.
    * If it fails on several, it gets them again one by one.
    *
-   * @param most 1 to 256
+   * @param most 1 to 256; to 1,024 {@link Listening#byQueue} and for a broadcast
    */
   public Subscription listen(Listening listening, int most, Listener<List<Received>> listener) {
-    if (most < 1 || most > Listening.MOST_AT_ONCE) {
-      throw new IllegalArgumentException("a listener gets 1 to 256 messages at once, not " + most);
+    int limit = listening.pops() ? Listening.MOST_AT_ONCE : Listening.MOST_PULLED;
+    if (most < 1 || most > limit) {
+      throw new IllegalArgumentException(
+          "this listener gets 1 to " + limit + " messages at once, not " + most);
     }
     synchronized (subscriptions) {
       if (closing) {
@@ -164,18 +206,28 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   private int asked(Link broker, Frame request) {
-    if (request.code() == Codes.PUSH_REPLY) {
-      replies.arrived(request);
-    } else if (request.code() == Codes.CHECK_TRANSACTION && checkBacks != null) {
-      checkBacks.asked(broker, request);
-    } else {
-      return Codes.NOT_SUPPORTED;
+    switch (request.code()) {
+      case Codes.PUSH_REPLY ->
+          session.replies().arrived(new Received.Origin(session, broker), request);
+      case Codes.CHECK_TRANSACTION -> checkBacks.asked(broker, request);
+      case Codes.MEMBERS_CHANGED -> tell(request.field("consumerGroup"), request);
+      case Codes.OFFSETS_RESET -> tell(request.field("group"), request);
+      default -> {
+        return Codes.NOT_SUPPORTED;
+      }
     }
     return Codes.SUCCESS;
   }
 
+  private void tell(String group, Frame request) {
+    Member member = session.members().get(group);
+    if (member != null) {
+      member.told(request);
+    }
+  }
+
   /** Listeners that finish their last messages may still send. */
-  private void requireUsable() {
+  void requireUsable() {
     if (session.transport().isClosed()
         || (closing && !(Thread.currentThread() instanceof Workers.Worker))) {
       throw new IllegalStateException("the client is closed");
@@ -208,14 +260,12 @@ public final class EscrowClient implements AutoCloseable {
       session.transport().close();
       session.routes().close();
       sender.close();
-      replies.close();
-      if (checkBacks != null) {
-        checkBacks.close();
-      }
+      session.replies().close();
+      checkBacks.close();
     }
   }
 
-  private static Duration positive(String what, Duration time) {
+  static Duration positive(String what, Duration time) {
     if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
       throw new IllegalArgumentException(what + " is 1 ms to a day, not " + time);
     }
@@ -271,6 +321,14 @@ public final class EscrowClient implements AutoCloseable {
       return this;
     }
 
+    /** The producer group under which operators see a client without {@link #transactions}. */
+    public Builder name(String group) {
+      if (checkBack == null) {
+        producerGroup = Properties.checked("the producer group", group);
+      }
+      return this;
+    }
+
     /** How long a request is tried: 15 s unless this is said, which outlasts an election. */
     public Builder timeout(Duration time) {
       timeout = positive("the time-out", time);
@@ -285,12 +343,7 @@ public final class EscrowClient implements AutoCloseable {
 
     /** Begins to connect, and returns at once: no server has to be there yet. */
     public EscrowClient start() {
-      EscrowClient client = new EscrowClient(this);
-      client.session.routes().start();
-      if (checkBack != null) {
-        client.session.routes().brokers().keepAll(Codes.TRANSACTION_TOPIC);
-      }
-      return client;
+      return new EscrowClient(this);
     }
   }
 }

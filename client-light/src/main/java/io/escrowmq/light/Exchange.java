@@ -30,6 +30,7 @@ final class Exchange implements Call.Receiver {
   private boolean inDoubt;
   private int refusals;
   private int timeouts;
+  private int refusal = Codes.NONE;
   private String last = "its time was up before it was sent";
   private @Nullable IOException cause;
 
@@ -166,6 +167,7 @@ final class Exchange implements Call.Receiver {
       return;
     }
     note(null, frame.remark() + " (code " + code + ")");
+    refusal = code;
     inDoubt |= Codes.leavesOpen(frame) && !task.isHarmless();
     if (Codes.isRetriable(code)) {
       if (code != Codes.FLOW_CONTROL) { // that is about a group, not about the broker
@@ -191,6 +193,7 @@ final class Exchange implements Call.Receiver {
 
   private void note(@Nullable IOException failure, String otherwise) {
     cause = failure;
+    refusal = Codes.NONE;
     last = failure == null ? otherwise : failure.toString();
   }
 
@@ -201,6 +204,6 @@ final class Exchange implements Call.Receiver {
             ? " may have happened or not"
             : kind == ClientException.Kind.UNAVAILABLE ? " was not possible" : " was refused";
     answer.completeExceptionally(
-        new ClientException(kind, task.what() + how + "; " + link + ": " + last, cause));
+        new ClientException(kind, refusal, task.what() + how + "; " + link + ": " + last, cause));
   }
 }

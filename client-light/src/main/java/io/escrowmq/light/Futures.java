@@ -1,10 +1,14 @@
 package io.escrowmq.light;
 
+import java.util.Collection;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -27,7 +31,8 @@ final class Futures {
       return future.get();
     } catch (ExecutionException e) {
       ClientException failure = failureOf(e);
-      throw new ClientException(failure.kind(), "" + failure.getMessage(), failure.getCause());
+      throw new ClientException(
+          failure.kind(), failure.code(), "" + failure.getMessage(), failure.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ClientException(
@@ -35,6 +40,27 @@ final class Futures {
           what.get() + " goes on, but the thread that waited for it was interrupted",
           e);
     }
+  }
+
+  /** False if it has not ended by the deadline, or this thread is interrupted. */
+  static boolean endsInTime(CompletableFuture<?> future, long deadlineNanos) {
+    try {
+      future.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (ExecutionException | CancellationException failed) {
+      return true;
+    } catch (TimeoutException late) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Succeeds when all have ended, in whichever way. */
+  static CompletableFuture<Boolean> allEnded(Collection<? extends CompletableFuture<?>> all) {
+    return CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
+        .handle((none, failure) -> true);
   }
 
   static <T> void complete(

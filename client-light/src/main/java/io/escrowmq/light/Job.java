@@ -1,8 +1,11 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.DelayLevels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,12 +18,12 @@ final class Job {
 
   private static final Logger log = LoggerFactory.getLogger(Job.class);
 
-  /** To a broker 0 would mean the pause of the group's retry policy. */
-  private static final Duration AT_ONCE = Duration.ofMillis(1);
+  /** For a message that its broker does not take back. */
+  private static final Duration PAUSE_HERE = Duration.ofSeconds(5);
 
   private final Workers workers;
   private final Delivery delivery;
-  private final List<Lease> leases;
+  private final List<Held> leases;
   private int next;
   private int batch;
 
@@ -29,7 +32,7 @@ final class Job {
 
   private long resumeNanos;
 
-  Job(Workers workers, Delivery delivery, List<Lease> leases, int batch) {
+  Job(Workers workers, Delivery delivery, List<Held> leases, int batch) {
     this.workers = workers;
     this.delivery = delivery;
     this.leases = leases;
@@ -43,37 +46,42 @@ final class Job {
   /** True when its pause has ended. A pause is no hanging, however long it is. */
   boolean isDue(long nowNanos) {
     delivery.progressed(nowNanos);
-    return nowNanos - resumeNanos >= 0;
+    return nowNanos - resumeNanos >= 0 || !leases.get(next).isValid();
   }
 
   /** Works until nothing remains, or a message in order has to wait for its next attempt. */
   void run() {
     boolean goesOn = true;
     while (goesOn && remaining() > 0) {
-      List<Lease> some = leases.subList(next, next + Math.min(batch, remaining()));
+      List<Held> some = leases.subList(next, next + Math.min(batch, remaining()));
       if (workers.isAbandoned() || (failures > 0 && workers.isClosing())) {
-        end(remaining(), lease -> lease.giveBack(AT_ONCE));
-      } else if (some.stream().allMatch(Lease::isValid)) {
+        end(remaining(), Held::giveBack);
+      } else if (some.stream().allMatch(Held::begin)) {
         goesOn = work(some);
       } else {
-        log.warn(
-            "{} leaves {} messages to come again: their lease has ended", workers, remaining());
-        end(remaining(), Lease::drop);
+        if (workers.listening().pops()) {
+          log.warn(
+              "{} leaves {} messages to come again: their lease has ended", workers, remaining());
+        }
+        end(remaining(), Held::drop);
       }
     }
   }
 
-  private boolean work(List<Lease> some) {
+  private boolean work(List<Held> some) {
     List<Received> messages = new ArrayList<>(some.size());
     some.forEach(lease -> messages.add(workers.received(lease, failures)));
     Throwable failure = workers.call(messages, delivery);
     if (failure == null) {
       failures = 0;
-      boolean comesAgain = !some.stream().allMatch(Lease::isValid);
-      end(some.size(), Lease::acknowledge);
+      boolean comesAgain = !some.stream().allMatch(Held::isValid);
+      end(some.size(), Held::acknowledge);
       if (comesAgain && workers.listening().isOrdered()) {
-        end(remaining(), Lease::drop); // so that they come behind it
+        end(remaining(), Held::drop); // so that they come behind it
       }
+      return true;
+    }
+    if (workers.isAbandoned()) { // it was interrupted, which says nothing about the messages
       return true;
     }
     if (some.size() > 1) {
@@ -85,19 +93,58 @@ final class Job {
       batch = 1;
       return true;
     }
-    Received message = messages.get(0);
-    Duration pause = workers.listening().pauseAfter(message.attempt());
-    log.warn("{} failed on {}, attempt {}", workers, message, message.attempt(), failure);
-    if (!workers.listening().isOrdered()) {
-      end(1, lease -> lease.giveBack(pause));
-      return true;
+    return failed(some.get(0), messages.get(0), failure);
+  }
+
+  private boolean failed(Held held, Received message, Throwable failure) {
+    Listening listening = workers.listening();
+    Verdict verdict = verdictOn(message, failure);
+    int attempt = message.attempt();
+    Optional<Duration> pause = verdict.pause().or(() -> listening.pauseAfter(attempt));
+    boolean dead =
+        verdict.kind() == Verdict.Kind.DEAD_LETTER
+            || attempt >= listening.failures().attempts().orElse(Integer.MAX_VALUE);
+    if (verdict.kind() == Verdict.Kind.DONE || (dead && buries(held, attempt))) {
+      end(1, Held::acknowledge);
+    } else if (dead) {
+      return pause(PAUSE_HERE);
+    } else if (listening.isOrdered()) {
+      return pause(pause.orElseGet(() -> listening.usualPauseAfter(attempt)));
+    } else if (held.retryLater(attempt, pause)) {
+      end(1, ended -> {});
+    } else {
+      return pause(pause.orElse(PAUSE_HERE));
     }
+    failures = 0;
+    return true;
+  }
+
+  private boolean buries(Held held, int attempt) {
+    return workers.listening().broadcasts() || workers.sendBack(held, DelayLevels.NEVER, attempt);
+  }
+
+  private Verdict verdictOn(Received message, Throwable failure) {
+    Optional<FailureHandler> handler = workers.listening().failures().handler();
+    try {
+      if (handler.isPresent()) {
+        return Objects.requireNonNull(
+            handler.get().failed(message, failure), "the verdict is null");
+      }
+    } catch (RuntimeException | Error e) { // whatever the application throws
+      log.error("The failure handler of {} failed itself", workers.listening(), e);
+    }
+    log.warn("{} failed on {}, attempt {}", workers, message, message.attempt(), failure);
+    return workers.listening().broadcasts() ? Verdict.done() : Verdict.retry();
+  }
+
+  /** The next message is tried here again. */
+  private boolean pause(Duration time) {
     failures++;
-    resumeNanos = System.nanoTime() + pause.toNanos();
+    resumeNanos = System.nanoTime() + time.toNanos();
     return workers.isClosing();
   }
 
-  private void end(int count, Consumer<Lease> how) {
+  private void end(int count, Consumer<Held> how) {
     for (int i = 0; i < count; i++) {
       how.accept(leases.get(next++));
       workers.ended(delivery);

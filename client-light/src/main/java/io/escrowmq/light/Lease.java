@@ -3,13 +3,17 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.Receipt;
 import io.escrowmq.light.internal.StoredMessage;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A message that this client has for a time. A renewal replaces its receipt, so whatever is told
  * the broker next waits for that. Thread-safe; nothing here blocks.
  */
-final class Lease {
+final class Lease implements Held {
+
+  /** To a broker 0 would mean the pause of the group's retry policy. */
+  private static final Duration AT_ONCE = Duration.ofMillis(1);
 
   private final StoredMessage message;
   private final Settlements broker;
@@ -30,20 +34,23 @@ final class Lease {
     this.broker = broker;
   }
 
-  StoredMessage message() {
+  @Override
+  public StoredMessage message() {
     return message;
   }
 
-  Link broker() {
+  @Override
+  public Link broker() {
     return broker.link();
   }
 
-  /** False if somebody else may have the message by now. */
-  boolean isValid() {
+  @Override
+  public boolean isValid() {
     return !lost && receipt.endsNanos() - System.nanoTime() > 0;
   }
 
-  void renew(Duration time) {
+  @Override
+  public void renew(Duration time) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     synchronized (this) {
       if (ended || lost || !renewal.isDone()) {
@@ -62,18 +69,26 @@ final class Lease {
         });
   }
 
-  /** The message is done. */
-  void acknowledge() {
+  @Override
+  public void acknowledge() {
     end(() -> broker.acknowledge(receipt));
   }
 
-  /** The message is to come again after a pause. */
-  void giveBack(Duration pause) {
-    end(() -> broker.giveBack(receipt, pause));
+  @Override
+  public void giveBack() {
+    end(() -> broker.giveBack(receipt, AT_ONCE));
   }
 
-  /** The broker hands the message out again by itself. */
-  void drop() {
+  @Override
+  public boolean retryLater(int attempt, Optional<Duration> pause) {
+    end(() ->
+        broker.giveBack(
+            receipt, pause.orElseGet(() -> broker.listening().usualPauseAfter(attempt))));
+    return true;
+  }
+
+  @Override
+  public void drop() {
     end(broker::dropped);
   }
 

@@ -72,6 +72,10 @@ final class Link implements Connection.Watcher {
     return name;
   }
 
+  Address address() {
+    return address;
+  }
+
   /** Null while there is none that can be used. */
   @Nullable Connection ready() {
     Connection known = greeted;
@@ -138,10 +142,10 @@ final class Link implements Connection.Watcher {
     fresh.start();
   }
 
-  /** Shows the server that this client lives. */
+  /** Shows the server that this client lives, and what it does by now. */
   void greetAgain() {
-    Connection known = ready();
-    if (known != null) {
+    Connection known = connection;
+    if (known != null && known.isOpen()) {
       greet(known);
     }
   }

@@ -2,11 +2,14 @@ package io.escrowmq.light;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Properties;
 import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.StoredMessage;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message to be sent. Immutable, as long as nobody changes the body: each method returns another
@@ -26,8 +29,9 @@ public final class Outgoing {
   private final String topic;
   private final byte[] body;
   private final String properties;
+  private final @Nullable IntUnaryOperator queue;
 
-  private Outgoing(String topic, byte[] body, String properties) {
+  private Outgoing(String topic, byte[] body, String properties, @Nullable IntUnaryOperator queue) {
     if (properties.length() > MOST_PROPERTY_CHARACTERS) {
       throw new IllegalArgumentException(
           "tag, keys and properties have more than %s characters; move some into the body"
@@ -36,6 +40,7 @@ public final class Outgoing {
     this.topic = topic;
     this.body = body;
     this.properties = properties;
+    this.queue = queue;
   }
 
   /**
@@ -49,7 +54,7 @@ public final class Outgoing {
       throw new IllegalArgumentException(
           "no server takes a body of " + body.length + " bytes; send a reference to it");
     }
-    return new Outgoing(Properties.checked("the topic", topic), body, "");
+    return new Outgoing(Properties.checked("the topic", topic), body, "", null);
   }
 
   /** A message whose body is a text, in UTF-8. */
@@ -112,7 +117,34 @@ public final class Outgoing {
   }
 
   Outgoing with(String name, String value) {
-    return new Outgoing(topic, body, Properties.with(properties, name, value));
+    return new Outgoing(topic, body, Properties.with(properties, name, value), queue);
+  }
+
+  /** In the queue that is chosen among so many. */
+  Outgoing in(IntUnaryOperator choice) {
+    return new Outgoing(topic, body, properties, choice);
+  }
+
+  /** Empty if any queue will do. */
+  Optional<Route.Place> placeIn(Route route) {
+    return queue == null
+        ? find(Properties.ORDERING_KEY).map(route::placeOf)
+        : Optional.of(route.placeOf(queue));
+  }
+
+  /** As if it had come back from a broker. */
+  StoredMessage unstored(String id) {
+    return StoredMessage.unstored(
+        topic,
+        ByteBuffer.wrap(body),
+        Properties.with(properties, Properties.ID, id),
+        0,
+        System.currentTimeMillis());
+  }
+
+  /** The one that it was given, or a new one. */
+  String id(Session.Ids ids) {
+    return find(Properties.ID).orElseGet(ids::next);
   }
 
   Optional<String> find(String name) {
@@ -124,16 +156,9 @@ public final class Outgoing {
   }
 
   /** A request with this message, under an id. */
-  Request into(Request request, String producerGroup, int queue, long bornMs, String id) {
+  Request into(Request request, String producerGroup, int queueId, long bornMs, String id) {
     return request
-        .with("producerGroup", producerGroup)
-        .with("topic", topic)
-        .with("defaultTopic", Codes.TEMPLATE_TOPIC)
-        .with("defaultTopicQueueNums", Route.NEW_QUEUES)
-        .with("queueId", queue)
-        .with("sysFlag", "0")
-        .with("bornTimestamp", bornMs)
-        .with("flag", "0")
+        .sending(producerGroup, topic, queueId, bornMs, 0)
         .with("properties", Properties.with(properties, Properties.ID, id))
         .withBody(body);
   }

@@ -2,9 +2,10 @@ package io.escrowmq.light;
 
 import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.Group;
 import io.escrowmq.light.internal.Receipt;
 import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.Selection;
 import io.escrowmq.light.internal.StoredMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,6 @@ final class Popper {
 
   private static final Logger log = LoggerFactory.getLogger(Popper.class);
 
-  private static final long WAIT_MS = 10_000;
   private static final long FAILURE_PAUSE_MS = 1_000;
 
   /** After another client was quicker. */
@@ -36,11 +35,9 @@ final class Popper {
   /** Apache RocketMQ refuses a larger pop, and names the number. */
   private static final int APACHE_AT_ONCE = 32;
 
-  private static final Set<Integer> NOTHING =
-      Set.of(Codes.NOT_FOUND, Codes.NO_MESSAGE, Codes.POLLING_FULL, Codes.POLLING_TIMEOUT);
-
   private final Session session;
   private final Listening listening;
+  private final Selection selection;
   private final Workers workers;
   private final Settlements broker;
   private final AtomicBoolean resting = new AtomicBoolean(true);
@@ -50,11 +47,12 @@ final class Popper {
   private volatile boolean listed = true;
   private volatile @Nullable ClientException trouble;
 
-  Popper(Session session, Listening listening, Workers workers, Link link) {
+  Popper(Session session, Selection selection, Workers workers, Link link) {
     this.session = session;
-    this.listening = listening;
+    this.listening = workers.listening();
+    this.selection = selection;
     this.workers = workers;
-    this.broker = new Settlements(session, listening, link, workers.unsettled());
+    this.broker = new Settlements(session, listening, selection.topic(), link, workers.unsettled());
   }
 
   /** Whether the topic's route has this broker. */
@@ -85,8 +83,9 @@ final class Popper {
       resting.set(true);
       resume(); // room may have come in between
     } else if (System.nanoTime() - nextHeartbeatNanos >= 0) {
+      // Makes it a member that operators see. Pops would work without.
       ask(
-          heartbeat(),
+          listening.group().heartbeat(session.clientId()),
           Set.of(),
           answer -> {
             nextHeartbeatNanos = System.nanoTime() + Brokers.HEARTBEAT_NANOS;
@@ -97,50 +96,19 @@ final class Popper {
     }
   }
 
-  /** Makes it a member that operators see. Pops would work without. */
-  private Request heartbeat() {
-    Listening.Selection of = listening.selection();
-    return Session.heartbeat(
-        session.clientId(),
-        "",
-        """
-        {"groupName":%s,"consumeType":"CONSUME_POP","messageModel":"CLUSTERING",\
-        "consumeFromWhere":"CONSUME_FROM_FIRST_OFFSET","subscriptionDataSet":\
-        [{"topic":%s,"expressionType":"%s","subString":%s,"subVersion":0}]}\
-        """
-            .formatted(
-                Json.quote(of.group()),
-                Json.quote(of.topic()),
-                of.type(),
-                Json.quote(of.expression())));
-  }
-
-  private Request about(int code, long waitMs) {
-    Listening.Selection of = listening.selection();
-    Request request =
-        new Request(code)
-            .with("consumerGroup", of.group())
-            .with("topic", of.topic())
-            .with("queueId", Route.ANY_QUEUE)
-            .with("expType", of.type())
-            .with("exp", of.expression())
-            .with("order", listening.isOrdered())
-            .with("pollTime", waitMs)
-            .with("bornTime", System.currentTimeMillis())
-            .within(WAIT_MS + Request.USUAL_LIMIT_MS);
+  private Request inOrder(Request request) {
     // With it, a pop in order whose answer was lost gets the same messages again.
-    return listening.isOrdered() ? request.with("attemptId", session.ids().next()) : request;
+    return listening.isOrdered()
+        ? request.with("order", true).with("attemptId", session.ids().next())
+        : request.with("order", false);
   }
 
   /** Counts as unsettled while it is on its way, so that closing waits for what it brings. */
   private void pop(int count) {
     Request request =
-        about(Codes.POP, 0)
-            .with("maxMsgNums", count)
-            .with("invisibleTime", listening.leaseTime().toMillis())
-            .with("initMode", 0);
+        inOrder(listening.group().pop(selection, count, listening.leaseTime().toMillis()));
     workers.unsettled().incrementAndGet();
-    CompletableFuture<Boolean> more = begin(request, NOTHING).thenApply(this::took);
+    CompletableFuture<Boolean> more = begin(request, Codes.NOTHING_POPPED).thenApply(this::took);
     Futures.then(
         more,
         (goesOn, failure) -> {
@@ -169,28 +137,36 @@ final class Popper {
       return false;
     }
     List<Receipt> receipts = Receipt.allOf(answer, messages);
-    List<Lease> leases = new ArrayList<>(messages.size());
+    List<Held> leases = new ArrayList<>(messages.size());
     for (int i = 0; i < messages.size(); i++) {
-      leases.add(new Lease(messages.get(i), receipts.get(i), broker));
+      if (selection.takes(messages.get(i))) {
+        leases.add(new Lease(messages.get(i), receipts.get(i), broker));
+      } else {
+        workers.unsettled().incrementAndGet();
+        broker.acknowledge(receipts.get(i));
+      }
     }
-    workers.take(leases, answer.body().remaining());
+    if (!leases.isEmpty()) {
+      workers.take(leases, answer.body().remaining());
+    }
     notified = false;
     return !answer.field("restNum").equals("0");
   }
 
   private void await() {
     notified = true;
-    ask(about(Codes.NOTIFICATION, WAIT_MS), NOTHING, answer -> next());
+    ask(
+        inOrder(listening.group().notification(selection, Group.WAIT_MS)),
+        Codes.NOTHING_POPPED,
+        answer -> next());
   }
 
   private CompletableFuture<Frame> begin(Request request, Set<Integer> others) {
-    Transport transport = session.transport();
-    long deadline = transport.deadline() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
     // Harmless: what a lost answer had comes again by itself.
     Exchange.Ask ask =
         new Exchange.Ask(
             broker.link(), request, "receiving for " + listening, others, this::isWanted, true);
-    return Exchange.begin(transport, ask, deadline, false);
+    return session.askPatiently(ask);
   }
 
   private void ask(Request request, Set<Integer> others, Consumer<Frame> then) {
@@ -221,13 +197,6 @@ final class Popper {
 
   /** Leaves the group; does not wait for a broker that is away. */
   CompletableFuture<Frame> leave() {
-    Request request =
-        new Request(Codes.UNREGISTER)
-            .with("clientID", session.clientId())
-            .with("consumerGroup", listening.selection().group());
-    Link link = broker.link();
-    return Exchange.begin(
-        session.transport(),
-        new Exchange.Ask(link, request, "leaving the group", Set.of(), () -> link.ready() != null));
+    return session.farewell(broker.link(), listening.group().leaving(session.clientId()));
   }
 }

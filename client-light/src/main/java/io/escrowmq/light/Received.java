@@ -6,33 +6,66 @@ import io.escrowmq.light.internal.Properties;
 import io.escrowmq.light.internal.StoredMessage;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A message that a listener gets. Immutable. */
 public final class Received {
 
   private final StoredMessage message;
+  private final String topic;
   private final int attempt;
-  private final Session session;
-  private final Link broker;
+  private final @Nullable Origin origin;
 
-  Received(StoredMessage message, int attempt, Session session, Link broker) {
+  /** The client that got it, and from where. */
+  record Origin(Session session, Link broker) {}
+
+  Received(StoredMessage message, String topic, int attempt, @Nullable Origin origin) {
     this.message = message;
+    this.topic = topic;
     this.attempt = attempt;
-    this.session = session;
-    this.broker = broker;
+    this.origin = origin;
+  }
+
+  /**
+   * A message as a listener would get it, for tests that call one without a server.
+   *
+   * @param attempt see {@link #attempt}
+   */
+  public static Received of(Outgoing message, int attempt) {
+    return new Received(
+        message.unstored(message.id(new Session.Ids())).after(attempt - 1),
+        message.topic(),
+        attempt,
+        null);
+  }
+
+  StoredMessage stored() {
+    return message;
+  }
+
+  Optional<String> broker() {
+    return Optional.ofNullable(origin).map(it -> it.broker().name());
+  }
+
+  Origin origin() {
+    if (origin == null) {
+      throw new IllegalStateException(this + " has not come from a broker");
+    }
+    return origin;
   }
 
   /** The same in every delivery, and {@link Sent#id} to its sender. */
   public String id() {
-    return property(Properties.ID).orElse("");
+    return message.id();
   }
 
   /** Where it comes from. */
   public String topic() {
-    return message.topic();
+    return topic;
   }
 
   /**
@@ -69,12 +102,14 @@ public final class Received {
 
   /** One of its properties; also one that a server has added. */
   public Optional<String> property(String name) {
-    return Properties.find(message.properties(), name);
+    return message.property(name);
   }
 
   /** The properties that its sender gave it. */
   public Map<String, String> properties() {
-    return Properties.own(message.properties());
+    Map<String, String> own = Properties.all(message.properties());
+    own.keySet().removeIf(Properties::isReserved);
+    return Collections.unmodifiableMap(own);
   }
 
   /** When it was sent, by its sender's clock. */
@@ -103,7 +138,7 @@ public final class Received {
     if (!isRequest()) {
       throw new IllegalStateException("nobody waits for a reply to " + this + "; ask isRequest()");
     }
-    return Replies.reply(session, broker, this, body);
+    return Replies.send(this, Replies.replyTo(this, body));
   }
 
   @Override

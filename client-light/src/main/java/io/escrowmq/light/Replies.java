@@ -9,12 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Sends requests, and hands their replies to the threads that wait. Thread-safe. */
 final class Replies {
@@ -22,17 +21,17 @@ final class Replies {
   /** For brokers that do not answer; a reply that goes by way of one of them is lost anyway. */
   private static final long MEETING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Map<String, CompletableFuture<Frame>> waiting = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Received>> waiting = new ConcurrentHashMap<>();
   private volatile boolean met;
 
   /** As {@link EscrowClient#request}. */
-  byte[] request(Session session, Sender sender, Outgoing question, Duration patience) {
+  Received request(Session session, Sender sender, Outgoing question, Duration patience) {
     long deadline = System.nanoTime() + patience.toNanos();
     String correlation = session.ids().next();
-    CompletableFuture<Frame> reply = new CompletableFuture<>();
+    CompletableFuture<Received> reply = new CompletableFuture<>();
     waiting.put(correlation, reply);
     try {
-      meetBrokers(session, question.topic(), deadline);
+      meetBrokers(session, () -> session.routes().forSending(question.topic(), deadline), deadline);
       Outgoing asking =
           question
               .with(Properties.CORRELATION, correlation)
@@ -46,18 +45,40 @@ final class Replies {
               reply.completeExceptionally(failure);
             }
           });
-      return bodyOf(await(reply, deadline, stored, question));
+      return await(reply, deadline, stored, question);
     } finally {
       waiting.remove(correlation);
     }
   }
 
-  private static Frame await(
-      CompletableFuture<Frame> reply,
+  /**
+   * Sends a reply that is to be replied to in turn.
+   *
+   * @param reply makes it, of the correlation id that its own reply is to have
+   * @return false if none came in time
+   */
+  boolean exchange(Received question, Function<String, Outgoing> reply, Duration patience) {
+    Session session = question.origin().session();
+    long deadline = System.nanoTime() + patience.toNanos();
+    String correlation = session.ids().next();
+    CompletableFuture<Received> confirmation = new CompletableFuture<>();
+    waiting.put(correlation, confirmation);
+    try {
+      meetBrokers(session, () -> session.routes().of(question.topic()), deadline);
+      return send(question, reply.apply(correlation))
+          && Futures.endsInTime(confirmation, deadline)
+          && !confirmation.isCancelled();
+    } finally {
+      waiting.remove(correlation);
+    }
+  }
+
+  private static Received await(
+      CompletableFuture<Received> reply,
       long deadline,
       CompletableFuture<Sent> stored,
       Outgoing question) {
-    if (endsInTime(reply, deadline) && !reply.isCancelled()) {
+    if (Futures.endsInTime(reply, deadline) && !reply.isCancelled()) {
       return Futures.await(reply, question::toString);
     }
     String why =
@@ -74,66 +95,63 @@ final class Replies {
             question + " was not known to be stored when " + why + "; check that a server runs");
   }
 
-  private static boolean endsInTime(CompletableFuture<?> future, long deadlineNanos) {
-    try {
-      future.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-      return true;
-    } catch (ExecutionException | CancellationException failed) {
-      return true;
-    } catch (TimeoutException late) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
-  private static byte[] bodyOf(Frame reply) {
-    return StoredMessage.unpack(reply.body(), (int) reply.number("sysFlag"));
-  }
-
   /** Official clients reply by way of any broker, and that one has to know this client. */
-  private void meetBrokers(Session session, String topic, long deadline) {
+  private void meetBrokers(Session session, Supplier<CompletableFuture<Route>> any, long deadline) {
     if (met) {
       return;
     }
     Routes routes = session.routes();
     CompletableFuture<Route> all =
-        routes
-            .forSending(topic, deadline)
+        any.get()
             .thenCompose(route -> {
               routes.brokers().keepAll(route.cluster() + Codes.REPLY_TOPIC);
               return routes.of(route.cluster() + Codes.REPLY_TOPIC);
             });
-    if (endsInTime(all, deadline) && !all.isCompletedExceptionally()) {
+    if (Futures.endsInTime(all, deadline) && !all.isCompletedExceptionally()) {
       CompletableFuture<?>[] greetings =
           all.join().senders().stream()
               .map(broker -> session.ask(broker, routes.brokers().greeting(), "greeting"))
               .toArray(CompletableFuture<?>[]::new);
       long now = System.nanoTime();
-      endsInTime(
+      Futures.endsInTime(
           CompletableFuture.allOf(greetings), now + Math.min(MEETING_NANOS, (deadline - now) / 2));
       met = true;
     }
   }
 
   /** A broker brings a reply. Does not block. */
-  void arrived(Frame reply) {
-    Properties.find(reply.field("properties"), Properties.CORRELATION)
-        .map(waiting::get)
-        .ifPresent(asker -> asker.complete(reply));
+  void arrived(Received.Origin origin, Frame reply) {
+    String properties = reply.field("properties");
+    CompletableFuture<Received> asker =
+        Properties.find(properties, Properties.CORRELATION).map(waiting::get).orElse(null);
+    if (asker != null) {
+      StoredMessage message =
+          StoredMessage.unstored(
+              reply.field("topic"),
+              reply.body(),
+              properties,
+              (int) reply.number("sysFlag"),
+              reply.number("bornTimestamp"));
+      asker.complete(new Received(message, message.topic(), 1, origin));
+    }
   }
 
-  /**
-   * As {@link Received#reply}; by way of the broker that had the request, which knows who asked.
-   */
-  static boolean reply(Session session, Link broker, Received question, byte[] body) {
+  /** A reply that finds the thread which asked. */
+  static Outgoing replyTo(Received question, byte[] body) {
     Outgoing reply =
         Outgoing.to(question.property(Properties.CLUSTER).orElse("") + Codes.REPLY_TOPIC, body)
             .with(Properties.TYPE, "reply");
     for (String name : List.of(Properties.CORRELATION, Properties.REPLY_TO, Properties.PATIENCE)) {
       reply = reply.with(name, question.property(name).orElse(""));
     }
+    return reply;
+  }
+
+  /**
+   * As {@link Received#reply}; by way of the broker that had the request, which knows who asked.
+   */
+  static boolean send(Received question, Outgoing reply) {
+    Session session = question.origin().session();
     Request request =
         reply.into(
             new Request(Codes.SEND_REPLY),
@@ -144,7 +162,8 @@ final class Replies {
     String what = "replying to message " + question.id();
     // Apache RocketMQ says with code 1 that nobody waits.
     Set<Integer> gone = Set.of(Codes.NOT_ONLINE, Codes.SYSTEM_ERROR);
-    Exchange.Ask ask = new Exchange.Ask(broker, request, what, gone, () -> true);
+    Exchange.Ask ask =
+        new Exchange.Ask(question.origin().broker(), request, what, gone, () -> true);
     return Futures.await(Exchange.begin(session.transport(), ask), () -> what).code()
         == Codes.SUCCESS;
   }

@@ -1,13 +1,19 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Where the queues of a topic are. Immutable.
@@ -21,12 +27,6 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
 
   static final Route NONE = of(List.of(), "");
 
-  /** The broker chooses: by the ordering key if there is one, else in turns. */
-  static final int ANY_QUEUE = -1;
-
-  /** Asked for a topic that a message creates. */
-  static final int NEW_QUEUES = 4;
-
   private static final int WRITE = 2;
   private static final int READ = 4;
 
@@ -37,10 +37,11 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
    * The queues of one broker.
    *
    * @param writeQueues 0 if it takes no messages
+   * @param readQueues 0 if it hands out none
    * @param listed false if the newest route lacks it
    * @param listedNanos when a route had it last
    */
-  record Share(Link broker, int writeQueues, boolean readable, boolean listed, long listedNanos) {}
+  record Share(Link broker, int writeQueues, int readQueues, boolean listed, long listedNanos) {}
 
   /** A queue. */
   record Place(Link broker, int queue) {}
@@ -74,8 +75,9 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
       int permission = queues.get("perm").number();
       if (broker != null) {
         int write = (permission & WRITE) == 0 ? 0 : queues.get("writeQueueNums").number();
-        boolean readable = (permission & READ) != 0 && queues.get("readQueueNums").number() > 0;
-        shares.add(new Share(broker, Math.max(0, write), readable, true, System.nanoTime()));
+        int read = (permission & READ) == 0 ? 0 : queues.get("readQueueNums").number();
+        shares.add(
+            new Share(broker, Math.max(0, write), Math.max(0, read), true, System.nanoTime()));
       }
     }
     return of(shares, cluster);
@@ -88,7 +90,7 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
       boolean missing = shares.stream().noneMatch(it -> it.broker().equals(old.broker()));
       if (exists() && missing && System.nanoTime() - old.listedNanos() < MOST_MISSING_NANOS) {
         all.add(
-            new Share(old.broker(), old.writeQueues(), old.readable(), false, old.listedNanos()));
+            new Share(old.broker(), old.writeQueues(), old.readQueues(), false, old.listedNanos()));
       }
     }
     return of(all, cluster);
@@ -103,22 +105,56 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
       return NONE;
     }
     Share template = shareOf(topic);
-    int queues = Math.min(NEW_QUEUES, template.writeQueues());
-    Share only = new Share(template.broker(), queues, true, true, template.listedNanos());
+    int queues = Math.min(Request.NEW_QUEUES, template.writeQueues());
+    Share only = new Share(template.broker(), queues, queues, true, template.listedNanos());
     return new Route(List.of(only), List.of(only.broker()), cluster, false);
+  }
+
+  /** The brokers that hand out messages. */
+  List<Link> readers() {
+    return shares.stream().filter(it -> it.readQueues() > 0).map(Share::broker).toList();
+  }
+
+  /** Those that are read, sorted; without the brokers that official consumers no longer see. */
+  List<QueueName> readQueues(String topic) {
+    return queues(topic, share -> share.listed() ? share.readQueues() : 0);
+  }
+
+  /** Those that take messages, sorted. */
+  List<QueueName> writeQueues(String topic) {
+    return queues(topic, Share::writeQueues);
+  }
+
+  private List<QueueName> queues(String topic, Function<Share, Integer> count) {
+    return shares.stream()
+        .flatMap(share ->
+            IntStream.range(0, count.apply(share))
+                .mapToObj(id -> new QueueName(topic, share.broker().name(), id)))
+        .toList();
   }
 
   /** The queue of an ordering key, as official producers choose with SelectMessageQueueByHash. */
   Place placeOf(String orderingKey) {
+    return placeOf(queues -> Math.abs(orderingKey.hashCode() % queues));
+  }
+
+  /** The queue whose number, among so many on all brokers, is chosen. */
+  Place placeOf(IntUnaryOperator choice) {
     int queues = shares.stream().mapToInt(Share::writeQueues).sum();
-    int index = Math.abs(orderingKey.hashCode() % queues);
+    int chosen = choice.applyAsInt(queues);
+    int index = chosen;
     for (Share share : shares) {
       if (index < share.writeQueues()) {
         return new Place(share.broker(), index);
       }
       index -= share.writeQueues();
     }
-    throw new IllegalStateException("a queue beyond all " + queues);
+    throw new ClientException(
+        ClientException.Kind.REFUSED,
+        Codes.MESSAGE_ILLEGAL,
+        "the message wants queue %s, and its topic has %s, counted from 0"
+            .formatted(chosen, queues),
+        null);
   }
 
   /** The same broker for the same key, because only that one remembers it. */

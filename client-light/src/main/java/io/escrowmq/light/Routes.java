@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -38,12 +39,12 @@ final class Routes implements Link.Owner {
   /**
    * Connects to nobody yet.
    *
-   * @param heartbeat how brokers are greeted
+   * @param clientId by which brokers are to know this client
    * @param requests answers what they ask, as {@link Link.Owner#asked}
    */
-  Routes(Transport transport, List<Address> servers, Request heartbeat, Brokers.Requests requests) {
+  Routes(Transport transport, List<Address> servers, String clientId, Brokers.Requests requests) {
     this.transport = transport;
-    this.brokers = new Brokers(transport, heartbeat, requests, this::refresh);
+    this.brokers = new Brokers(transport, clientId, requests, this::refresh);
     for (Address server : servers) {
       nameServers.add(new Link("name server", server, transport, this));
     }
@@ -124,7 +125,11 @@ final class Routes implements Link.Owner {
           route.exists()
               ? " takes no messages: give it the write permission"
               : " does not exist, and sending creates none: create it with ./mq topic create";
-      throw new ClientException(ClientException.Kind.REFUSED, "topic " + topic + why);
+      throw new ClientException(
+          ClientException.Kind.REFUSED,
+          route.exists() ? Codes.NO_PERMISSION : Codes.NO_TOPIC,
+          "topic " + topic + why,
+          null);
     }
     return route;
   }
@@ -134,14 +139,16 @@ final class Routes implements Link.Owner {
     Future<?> unused = ask(topic);
   }
 
-  private CompletableFuture<Route> ask(String topic) {
+  /** What a name server says now. */
+  CompletableFuture<Route> ask(String topic) {
     CompletableFuture<Route> mine = new CompletableFuture<>();
     CompletableFuture<Route> other = asking.putIfAbsent(topic, mine);
     if (other != null) {
       return other;
     }
     Futures.then(
-        Exchange.begin(transport, new Question(topic)).thenApply(answer -> learn(topic, answer)),
+        ask(routeRequest(topic), "asking where topic " + topic + " is", Codes.NO_TOPIC)
+            .thenApply(answer -> learn(topic, answer)),
         (route, failure) -> {
           asking.remove(topic);
           Futures.complete(mine, route, failure);
@@ -167,11 +174,44 @@ final class Routes implements Link.Owner {
     return route;
   }
 
-  private final class Question implements Exchange.Task {
-    private final String topic;
+  private static Request routeRequest(String topic) {
+    return new Request(Codes.ROUTE).with("topic", topic).within(ANSWER_MS);
+  }
 
-    Question(String topic) {
-      this.topic = topic;
+  /**
+   * Asks any name server, as often as it takes.
+   *
+   * @param other an answer that is no failure either
+   */
+  CompletableFuture<Frame> ask(Request request, String what, int other) {
+    return Exchange.begin(transport, new Question(request, what, other));
+  }
+
+  /** Why no name server takes a connection, if none does. */
+  Optional<ClientException> outage() {
+    IOException why = favourite.failure();
+    return why == null || nameServers.stream().anyMatch(link -> link.failure() == null)
+        ? Optional.empty()
+        : Optional.of(
+            new ClientException(
+                ClientException.Kind.UNAVAILABLE,
+                "there is no connection to " + favourite + ": " + why,
+                why));
+  }
+
+  boolean isClosed() {
+    return transport.isClosed();
+  }
+
+  private final class Question implements Exchange.Task {
+    private final Request request;
+    private final String what;
+    private final int other;
+
+    Question(Request request, String what, int other) {
+      this.request = request;
+      this.what = what;
+      this.other = other;
     }
 
     /** Stays with one as long as it is sound; while none is, takes them in turns. */
@@ -185,12 +225,12 @@ final class Routes implements Link.Owner {
 
     @Override
     public Request request(boolean repeated) {
-      return new Request(Codes.ROUTE).with("topic", topic).within(ANSWER_MS);
+      return request;
     }
 
     @Override
     public String what() {
-      return "asking where topic " + topic + " is";
+      return what;
     }
 
     @Override
@@ -200,13 +240,13 @@ final class Routes implements Link.Owner {
 
     @Override
     public boolean expects(int code) {
-      return code == Codes.SUCCESS || code == Codes.NO_TOPIC;
+      return code == Codes.SUCCESS || code == other;
     }
   }
 
   @Override
   public Request greeting() {
-    return new Question(Codes.TEMPLATE_TOPIC).request(false);
+    return routeRequest(Codes.TEMPLATE_TOPIC);
   }
 
   @Override

@@ -35,6 +35,7 @@ final class Sender {
   private final Semaphore room = new Semaphore(UNITS);
   private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current().nextInt());
   private final Map<Sequence, CompletableFuture<Sent>> newest = new ConcurrentHashMap<>();
+  private final Map<Transaction, CompletableFuture<?>> decisions = new ConcurrentHashMap<>();
 
   /** Complete the application's futures: what it attaches to them may block. */
   private final ThreadPoolExecutor callbacks =
@@ -101,11 +102,27 @@ final class Sender {
     if (callbacks.getQueue().size() >= UNITS || !room.tryAcquire(unitsOf(message))) {
       return busy(message);
     }
-    CompletableFuture<Sent> told = new CompletableFuture<>();
+    return told(new Send(message, transport.deadline(), null).begin(Futures.DONE));
+  }
+
+  /** The same, but it waits for room. */
+  CompletableFuture<Sent> sendPaced(Outgoing message) {
+    return told(whenThereIsRoom(new Send(message, transport.deadline(), null), Futures.DONE));
+  }
+
+  /** The same outcome, on a thread that the application may hold up. */
+  <T> CompletableFuture<T> told(CompletableFuture<T> outcome) {
+    CompletableFuture<T> told = new CompletableFuture<>();
     Futures.then(
-        new Send(message, transport.deadline(), null).begin(Futures.DONE),
-        (sent, failure) -> callbacks.execute(() -> Futures.complete(told, sent, failure)));
+        outcome,
+        (value, failure) -> callbacks.execute(() -> Futures.complete(told, value, failure)));
     return told;
+  }
+
+  /** Closing waits a moment for it. */
+  void deciding(Transaction transaction, CompletableFuture<?> decision) {
+    decisions.put(transaction, decision);
+    Futures.then(decision, (answer, failure) -> decisions.remove(transaction, decision));
   }
 
   private static int unitsOf(Outgoing message) {
@@ -130,6 +147,8 @@ final class Sender {
     if (room.tryAcquire(UNITS, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
       room.release(UNITS);
     }
+    Futures.endsInTime(
+        Futures.allEnded(decisions.values()), System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
     callbacks.shutdown();
     // Not for long: it may be a callback that closes the client.
     callbacks.awaitTermination(1, TimeUnit.SECONDS);
@@ -141,20 +160,21 @@ final class Sender {
 
   /** One message on its way. All its tries are the same but for the field {@code repeated}. */
   private final class Send implements Exchange.Task {
-    private final String id = session.ids().next();
+    private final String id;
     private final long bornMs = System.currentTimeMillis();
     private final long sinceNanos = System.nanoTime();
     private final Outgoing message;
-    private final long deadlineNanos;
+    private long deadlineNanos;
     private final @Nullable Thread writer;
     private final @Nullable Sequence sequence;
     private @Nullable CompletableFuture<Sent> outcome;
     private List<Link> candidates = List.of();
-    private int queue = Route.ANY_QUEUE;
+    private int queue = Request.ANY_QUEUE;
     private String broker = "";
 
     Send(Outgoing message, long deadlineNanos, @Nullable Thread writer) {
       this.message = message;
+      this.id = message.id(session.ids());
       this.deadlineNanos = deadlineNanos;
       this.writer = writer;
       this.sequence = Sequence.of(message);
@@ -174,12 +194,20 @@ final class Sender {
       CompletableFuture<Sent> mine =
           earlier
               .thenCompose(all -> all.handle((stored, failure) -> failure == null))
-              .thenCompose(allStored -> allStored ? dispatch() : overtaken())
+              .thenCompose(allStored -> allStored ? inTurn() : overtaken())
               .handle(this::end);
       outcome = mine;
       CompletableFuture<?> before = newest.put(sequence, mine);
       earlier.complete(before == null ? previous : CompletableFuture.allOf(before, previous));
       return mine;
+    }
+
+    /**
+     * If no thread waits for it, its time begins now: thousands before it may all have succeeded.
+     */
+    private CompletableFuture<Sent> inTurn() {
+      deadlineNanos = writer == null ? transport.deadline() : deadlineNanos;
+      return dispatch();
     }
 
     private CompletableFuture<Sent> overtaken() {
@@ -198,8 +226,8 @@ final class Sender {
     }
 
     private CompletableFuture<Frame> exchange(Route route) {
-      if (sequence != null) {
-        Route.Place place = route.placeOf(sequence.orderingKey());
+      Route.Place place = message.placeIn(route).orElse(null);
+      if (place != null) {
         candidates = List.of(place.broker());
         queue = place.queue();
       } else {

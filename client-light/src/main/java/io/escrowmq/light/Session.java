@@ -1,12 +1,14 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
-import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.Group;
 import io.escrowmq.light.internal.Request;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -14,8 +16,16 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * @param clientId its name for brokers
  * @param producerGroup of its messages
+ * @param members by their groups
  */
-record Session(Transport transport, Routes routes, Ids ids, String clientId, String producerGroup) {
+record Session(
+    Transport transport,
+    Routes routes,
+    Ids ids,
+    String clientId,
+    String producerGroup,
+    Map<String, Member> members,
+    Replies replies) {
 
   /** Gives messages ids that nobody else has: 64 random bits and a counter. Thread-safe. */
   static final class Ids {
@@ -35,21 +45,41 @@ record Session(Transport transport, Routes routes, Ids ids, String clientId, Str
     }
   }
 
-  /**
-   * Tells a broker what a client does. Brokers add up what the heartbeats of a connection say.
-   *
-   * @param producers elements of a JSON array
-   * @param consumers the same
-   */
-  static Request heartbeat(String clientId, String producers, String consumers) {
-    return new Request(Codes.HEARTBEAT)
-        .withBody(
-            "{\"clientID\":%s,\"producerDataSet\":[%s],\"consumerDataSet\":[%s]}"
-                .formatted(Json.quote(clientId), producers, consumers));
-  }
-
   /** Does not block. */
   CompletableFuture<Frame> ask(Link broker, Request request, String what) {
     return Exchange.begin(transport, new Exchange.Ask(broker, request, what));
+  }
+
+  /** For a request that the broker keeps while it has nothing. */
+  CompletableFuture<Frame> askPatiently(Exchange.Ask ask) {
+    return Exchange.begin(
+        transport, ask, transport.deadline() + TimeUnit.MILLISECONDS.toNanos(Group.WAIT_MS), false);
+  }
+
+  /** For a request that comes again by itself, and that others wait for. */
+  CompletableFuture<Frame> askBriefly(Exchange.Ask ask) {
+    return Exchange.begin(
+        transport,
+        ask,
+        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * Request.USUAL_LIMIT_MS),
+        false);
+  }
+
+  /** For a request that is not worth waiting for a broker that is away. */
+  CompletableFuture<Frame> farewell(Link broker, Request request) {
+    return askBriefly(
+        new Exchange.Ask(
+            broker, request, "telling a broker", Set.of(), () -> broker.ready() != null));
+  }
+
+  /** Runs a task that does not block after a pause, unless the client is closed. */
+  void later(long pauseMs, Runnable task) {
+    transport.later(
+        pauseMs,
+        () -> {
+          if (!transport.isClosed()) {
+            task.run();
+          }
+        });
   }
 }

@@ -30,6 +30,7 @@ final class Settlements {
 
   private final Session session;
   private final Listening listening;
+  private final String topic;
   private final Link link;
   private final AtomicInteger unsettled;
   private final Queue<Receipt> done = new ConcurrentLinkedQueue<>();
@@ -40,11 +41,17 @@ final class Settlements {
    *
    * @param unsettled is lowered for each message about which nothing more will be said
    */
-  Settlements(Session session, Listening listening, Link link, AtomicInteger unsettled) {
+  Settlements(
+      Session session, Listening listening, String topic, Link link, AtomicInteger unsettled) {
     this.session = session;
     this.listening = listening;
+    this.topic = topic;
     this.link = link;
     this.unsettled = unsettled;
+  }
+
+  Listening listening() {
+    return listening;
   }
 
   Link link() {
@@ -66,8 +73,7 @@ final class Settlements {
         telling.set(false);
       } else {
         Request request =
-            Receipt.acknowledgement(
-                listening.selection().group(), listening.selection().topic(), link.name(), some);
+            Receipt.acknowledgement(listening.group().name(), topic, link.name(), some);
         Futures.then(
             session.ask(link, request, "acknowledging " + some.size() + " messages"),
             (answer, failure) -> told(some.size(), answer, failure));
@@ -89,11 +95,7 @@ final class Settlements {
   /** The new receipt; empty if the message is no longer this client's. */
   CompletableFuture<Optional<Receipt>> change(Receipt receipt, Duration invisible) {
     Request request =
-        receipt.change(
-            listening.selection().group(),
-            listening.selection().topic(),
-            link.name(),
-            invisible.toMillis());
+        receipt.change(listening.group().name(), topic, link.name(), invisible.toMillis());
     Exchange.Ask ask =
         new Exchange.Ask(link, request, "changing a lease", Set.of(Codes.NO_MESSAGE), () -> true);
     return Exchange.begin(session.transport(), ask)

@@ -1,12 +1,10 @@
 package io.escrowmq.light;
 
-import java.util.List;
-import java.util.Map;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,11 +20,10 @@ public final class Subscription implements AutoCloseable {
 
   private static final long CARE_MS = 100;
 
-  /** The route is looked at every 200 ms for the first minute, and then every 2 s. */
-  private static final int EAGER_TURNS = 600;
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  private static final int EAGER_PACE = 2;
-  private static final int USUAL_PACE = 20;
+  private static final String HANGS =
+      "the listener has not returned for 30 minutes; a thread dump shows what it waits for";
 
   /** For the last words to brokers, once listeners have had their time. */
   private static final long FAREWELL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -34,12 +31,10 @@ public final class Subscription implements AutoCloseable {
   private final Session session;
   private final Listening listening;
   private final Workers workers;
-  private final Map<Link, Popper> poppers = new ConcurrentHashMap<>();
+  private final Source source;
   private final Consumer<Subscription> onClose;
-  private final AtomicBoolean looking = new AtomicBoolean();
   private volatile @Nullable Future<?> care;
-  private volatile @Nullable ClientException trouble;
-  private long turns;
+  private boolean hung;
 
   Subscription(
       Session session,
@@ -49,52 +44,44 @@ public final class Subscription implements AutoCloseable {
     this.session = session;
     this.listening = listening;
     this.onClose = onClose;
-    this.workers =
-        new Workers(session, listening, calling, () -> poppers.values().forEach(Popper::resume));
+    this.workers = new Workers(session, listening, calling, this::resume);
+    this.source = listening.pops() ? new Pops(session, workers) : new Pulls(session, workers);
   }
 
   void start() {
+    workers.start();
     care = session.transport().every(CARE_MS, this::care);
+  }
+
+  private void resume() {
+    source.resume();
   }
 
   private void care() {
     workers.care();
-    long turn = turns++;
-    boolean due = turn % (turn < EAGER_TURNS ? EAGER_PACE : USUAL_PACE) == 0;
-    if (due && !workers.isClosing() && looking.compareAndSet(false, true)) {
-      Futures.then(session.routes().of(listening.selection().topic()), this::routed);
+    source.care(System.nanoTime());
+    boolean hangs = workers.hangs();
+    if (hangs && !hung) {
+      log.warn("{} is held up: {}", listening, HANGS);
     }
+    hung = hangs;
   }
 
-  private void routed(@Nullable Route route, @Nullable ClientException failure) {
-    ClientException found = route == null ? failure : troubleWith(route);
-    if (found != null && trouble == null && !workers.isClosing()) {
-      log.warn("{} is held up: {}", listening, found.getMessage());
+  /**
+   * Waits until it listens, or has {@link #trouble}. Nobody has to: it goes on trying by itself.
+   * But a broadcast gets only what is sent from then on.
+   *
+   * @return false if the time was up before, or this thread is interrupted
+   */
+  public boolean awaitStart(Duration patience) {
+    long deadline = System.nanoTime() + patience.toNanos();
+    while (!source.hasStarted() && source.trouble().isEmpty()) {
+      if (deadline - System.nanoTime() <= 0 || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      LockSupport.parkNanos(LOOK_NANOS);
     }
-    trouble = found;
-    if (route != null) {
-      List<Link> readable =
-          route.shares().stream().filter(Route.Share::readable).map(Route.Share::broker).toList();
-      readable.forEach(broker ->
-          poppers.computeIfAbsent(broker, link -> new Popper(session, listening, workers, link)));
-      poppers.forEach((broker, popper) -> popper.listed(readable.contains(broker)));
-    }
-    looking.set(false);
-  }
-
-  private @Nullable ClientException troubleWith(Route route) {
-    if (route.exists() && route.shares().stream().noneMatch(Route.Share::readable)) {
-      return new ClientException(
-          ClientException.Kind.REFUSED,
-          "topic "
-              + listening.selection().topic()
-              + " may not be read: give it the read permission");
-    }
-    return workers.hangs()
-        ? new ClientException(
-            ClientException.Kind.BUSY,
-            "the listener has not returned for 30 minutes; a thread dump shows what it waits for")
-        : null;
+    return true;
   }
 
   /**
@@ -103,15 +90,15 @@ public final class Subscription implements AutoCloseable {
    * topic does not exist yet.
    */
   public Optional<ClientException> trouble() {
-    return Optional.ofNullable(trouble)
-        .or(() ->
-            poppers.values().stream().flatMap(popper -> popper.trouble().stream()).findFirst());
+    return workers.hangs()
+        ? Optional.of(new ClientException(ClientException.Kind.BUSY, HANGS))
+        : source.trouble();
   }
 
   /**
    * Takes no further messages, and waits up to 20 s until those that it has are done and
    * acknowledged. Then it interrupts the listener and gives the rest back. Called by a listener, it
-   * returns at once and does that in the background.
+   * returns at once and does that in the background. By queue, it begins no further message.
    */
   @Override
   public void close() {
@@ -121,6 +108,7 @@ public final class Subscription implements AutoCloseable {
 
   void beginToClose() {
     workers.beginToClose();
+    source.beginToClose();
   }
 
   /** Ends its threads without waiting. */
@@ -139,15 +127,8 @@ public final class Subscription implements AutoCloseable {
     if (!workers.awaitSettled(System.nanoTime() + FAREWELL_NANOS)) {
       log.warn("{} has ended with messages unfinished; they come again", workers);
     }
-    poppers
-        .values()
-        .forEach(popper ->
-            Futures.then(
-                popper.leave(),
-                (answer, failure) -> {
-                  if (failure != null) {
-                    log.debug("{} stays a member until its connection ends", listening, failure);
-                  }
-                }));
+    if (!Futures.endsInTime(source.leave(), System.nanoTime() + 3 * FAREWELL_NANOS)) {
+      log.debug("{} stays a member until its connection ends", listening);
+    }
   }
 }

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Messages that become visible together or not at all. One broker holds all of them: that of the
@@ -20,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Transaction {
 
-  private final Session session;
+  private static final Logger log = LoggerFactory.getLogger(Transaction.class);
+
+  private final Transactions of;
   private final String key;
   private @Nullable Link broker;
   private @Nullable String id;
@@ -28,8 +33,8 @@ public final class Transaction {
   private @Nullable ClientException failure;
   private Outcome decided = Outcome.UNKNOWN;
 
-  Transaction(Session session, String key) {
-    this.session = session;
+  Transaction(Transactions of, String key) {
+    this.of = of;
     this.key = key;
   }
 
@@ -72,8 +77,9 @@ public final class Transaction {
 
   private void add(List<Outgoing> messages) {
     String what = "adding a message to transaction " + key;
+    long deadline = of.deadline();
     List<Route.Place> places = new ArrayList<>();
-    messages.forEach(message -> places.add(placeOf(message, what)));
+    messages.forEach(message -> places.add(placeOf(message, what, deadline)));
     List<CompletableFuture<Frame>> answers = new ArrayList<>();
     for (int i = 0; i < messages.size(); i++) {
       Request request = new Request(Codes.ADD_TO_TRANSACTION).with("sequence", added++);
@@ -81,11 +87,11 @@ public final class Transaction {
           id == null ? request.with("transactionKey", key) : request.with("transactionId", id);
       Route.Place place = places.get(i);
       long nowMs = System.currentTimeMillis();
+      Outgoing message = messages.get(i);
       request =
-          messages
-              .get(i)
-              .into(request, session.producerGroup(), place.queue(), nowMs, session.ids().next());
-      answers.add(session.ask(place.broker(), request, what));
+          message.into(request, of.group(), place.queue(), nowMs, message.id(of.session().ids()));
+      // One message is quickest on this thread; several travel together if a writer has them all.
+      answers.add(of.ask(place.broker(), request, what, deadline, messages.size() == 1));
     }
     for (CompletableFuture<Frame> answer : answers) {
       id = Futures.await(answer, () -> what).field("transactionId");
@@ -93,18 +99,16 @@ public final class Transaction {
   }
 
   /** The same key comes to the same broker after a crash, and finds its transaction. */
-  private Route.Place placeOf(Outgoing message, String what) {
+  private Route.Place placeOf(Outgoing message, String what, long deadline) {
     Route route =
-        Futures.await(
-            session.routes().forSending(message.topic(), session.transport().deadline()),
-            () -> what);
-    Optional<Route.Place> ordered = message.find(Properties.ORDERING_KEY).map(route::placeOf);
+        Futures.await(of.session().routes().forSending(message.topic(), deadline), () -> what);
+    Optional<Route.Place> ordered = message.placeIn(route);
     Link holder =
         broker != null
             ? broker
             : ordered.map(Route.Place::broker).orElseGet(() -> route.brokerOf(key));
     broker = holder;
-    Route.Place place = ordered.orElse(new Route.Place(holder, Route.ANY_QUEUE));
+    Route.Place place = ordered.orElse(new Route.Place(holder, Request.ANY_QUEUE));
     boolean createsIt = !route.exists() && ordered.isEmpty();
     if (!place.broker().equals(holder) || !(createsIt || route.senders().contains(holder))) {
       throw new ClientException(
@@ -126,7 +130,18 @@ public final class Transaction {
    */
   public void commit() {
     requireWhole();
-    decide(Outcome.COMMIT);
+    Futures.await(decide(Outcome.COMMIT, true), () -> what(Outcome.COMMIT));
+  }
+
+  /**
+   * As {@link #commit}, without waiting: once the application's own transaction has committed, its
+   * user need not wait for a broker that is away. A failure is logged too.
+   *
+   * @return fails with a {@link ClientException} as the cause
+   */
+  public Future<?> commitAsync() {
+    requireWhole();
+    return inBackground(decide(Outcome.COMMIT, false));
   }
 
   /**
@@ -136,7 +151,26 @@ public final class Transaction {
    * @throws IllegalStateException if it was committed here
    */
   public void rollback() {
-    decide(Outcome.ROLLBACK);
+    Futures.await(decide(Outcome.ROLLBACK, true), () -> what(Outcome.ROLLBACK));
+  }
+
+  /** As {@link #rollback}, in the way of {@link #commitAsync}. */
+  public Future<?> rollbackAsync() {
+    return inBackground(decide(Outcome.ROLLBACK, false));
+  }
+
+  private Future<?> inBackground(CompletableFuture<?> decision) {
+    of.sender().deciding(this, decision);
+    Futures.then(
+        decision,
+        (answer, why) -> {
+          if (why != null && why.kind() == ClientException.Kind.CONFLICT) {
+            log.error("Somebody had decided transaction {} otherwise: {}", key, why.getMessage());
+          } else if (why != null) {
+            log.warn("{}; the broker will ask", why.getMessage());
+          }
+        });
+    return decision.copy();
   }
 
   private void requireWhole() {
@@ -145,38 +179,49 @@ public final class Transaction {
     }
   }
 
-  private void decide(Outcome outcome) {
+  private CompletableFuture<?> decide(Outcome outcome, boolean mayBlock) {
     if (decided != Outcome.UNKNOWN && decided != outcome) {
       throw new IllegalStateException("transaction " + key + " was decided as " + decided);
     }
     decided = outcome;
     Link holder = broker;
     if (holder == null || added == 0 || mayBeForeign()) {
-      return;
+      return Futures.DONE;
     }
-    String what =
-        (outcome == Outcome.COMMIT ? "committing" : "rolling back") + " transaction " + key;
-    if (id == null) { // no message was answered, and one may still arrive
-      id = ask(holder, new Request(Codes.OPEN_TRANSACTION).with("transactionKey", key), what);
+    long deadline = of.deadline();
+    if (id != null) {
+      return of.ask(holder, decision(id, outcome), what(outcome), deadline, mayBlock);
     }
+    // No message was answered, and one may still arrive.
+    Request opening =
+        new Request(Codes.OPEN_TRANSACTION)
+            .with("producerGroup", of.group())
+            .with("transactionKey", key);
+    return of.ask(holder, opening, what(outcome), deadline, mayBlock)
+        .thenCompose(opened ->
+            of.ask(
+                holder,
+                decision(opened.field("transactionId"), outcome),
+                what(outcome),
+                deadline,
+                false));
+  }
+
+  private Request decision(String transactionId, Outcome outcome) {
     Request decision =
         new Request(Codes.DECIDE_TRANSACTION)
-            .with("transactionId", id)
+            .with("producerGroup", of.group())
+            .with("transactionId", transactionId)
             .with("decision", outcome.name());
-    ask(
-        holder,
-        outcome == Outcome.COMMIT ? decision.with("messages", "0-" + (added - 1)) : decision,
-        what);
+    return outcome == Outcome.COMMIT ? decision.with("messages", "0-" + (added - 1)) : decision;
+  }
+
+  private String what(Outcome outcome) {
+    return (outcome == Outcome.COMMIT ? "committing" : "rolling back") + " transaction " + key;
   }
 
   /** The key may be that of somebody else's transaction. If it is not, the broker will ask. */
   private boolean mayBeForeign() {
     return id == null && failure != null && failure.kind() != ClientException.Kind.OUTCOME_UNKNOWN;
-  }
-
-  /** Returns the id of the transaction, if the answer has it. */
-  private String ask(Link holder, Request request, String what) {
-    Request own = request.with("producerGroup", session.producerGroup());
-    return Futures.await(session.ask(holder, own, what), () -> what).field("transactionId");
   }
 }

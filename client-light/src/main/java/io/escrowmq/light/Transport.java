@@ -28,7 +28,7 @@ final class Transport {
   private static final Logger log = LoggerFactory.getLogger(Transport.class);
 
   private final @Nullable SSLContext tls;
-  private final @Nullable Signer signer;
+  private volatile @Nullable Signer signer;
   private final Duration timeout;
   private final ClientEvents events;
   private final ScheduledThreadPoolExecutor timer =
@@ -70,7 +70,17 @@ final class Transport {
   }
 
   List<String> fieldsOf(Request request) {
-    return signer == null ? request.fields() : signer.fieldsOf(request);
+    Signer user = signer;
+    return user == null ? request.fields() : user.fieldsOf(request);
+  }
+
+  /** Signs in this way from now on. */
+  void signWith(@Nullable Signer user) {
+    signer = user;
+  }
+
+  Duration timeout() {
+    return timeout;
   }
 
   /** When a request that begins now is given up, by {@link System#nanoTime}. */

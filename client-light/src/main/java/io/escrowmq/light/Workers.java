@@ -1,5 +1,7 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.Request;
 import io.escrowmq.light.internal.StoredMessage;
 import java.util.Collections;
 import java.util.List;
@@ -7,16 +9,19 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The threads of a subscription, and the messages that it holds for them. Thread-safe. */
 final class Workers {
+
+  private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
   /** Between two looks whether everything has ended. */
   private static final long LOOK_MS = 5;
@@ -25,7 +30,7 @@ final class Workers {
   private final Listening listening;
   private final Calling calling;
   private final Workload workload;
-  private final ExecutorService threads;
+  private final ThreadPoolExecutor threads;
   private final Set<Delivery> deliveries = ConcurrentHashMap.newKeySet();
   private final Queue<Job> pausing = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unsettled = new AtomicInteger();
@@ -45,7 +50,7 @@ final class Workers {
   }
 
   /**
-   * Starts one thread; the others begin when messages come.
+   * Has no thread yet.
    *
    * @param room is told when more messages are wanted
    */
@@ -56,7 +61,7 @@ final class Workers {
     this.room = room;
     this.workload = new Workload(listening, calling.batch());
     ClassLoader application = Thread.currentThread().getContextClassLoader();
-    ThreadPoolExecutor pool =
+    this.threads =
         new ThreadPoolExecutor(
             listening.threads(),
             listening.threads(),
@@ -64,17 +69,24 @@ final class Workers {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(), // bounded by the workload
             task -> {
-              Thread worker = new Worker(task, listening.selection().group());
+              Thread worker = new Worker(task, listening.group().name());
               worker.setContextClassLoader(application);
               return worker;
             },
             (task, closed) -> task.run()); // which gives its messages back by then
-    pool.prestartCoreThread();
-    this.threads = pool;
+  }
+
+  /** Starts one thread; the others begin when messages come. */
+  void start() {
+    threads.prestartCoreThread();
   }
 
   Listening listening() {
     return listening;
+  }
+
+  int batch() {
+    return calling.batch();
   }
 
   int wanted() {
@@ -96,7 +108,7 @@ final class Workers {
   }
 
   /** Has the messages of one answer worked on. Does not block. */
-  void take(List<Lease> leases, int bytes) {
+  void take(List<Held> leases, int bytes) {
     Delivery delivery = new Delivery(leases);
     unsettled.addAndGet(leases.size());
     deliveries.add(delivery);
@@ -129,10 +141,38 @@ final class Workers {
     });
   }
 
-  Received received(Lease lease, int failuresHere) {
-    StoredMessage message = lease.message();
+  Received received(Held held, int failuresHere) {
+    StoredMessage message = held.message();
+    boolean isCopy =
+        message.topic().startsWith("%") && message.topic().equals(listening.group().retryTopic());
+    String topic =
+        isCopy ? message.property(Properties.RETRY_TOPIC).orElse(message.topic()) : message.topic();
     return new Received(
-        message, 1 + message.earlierAttempts() + failuresHere, session, lease.broker());
+        message,
+        topic,
+        1 + message.earlierAttempts() + failuresHere,
+        new Received.Origin(session, held.broker()));
+  }
+
+  /** Has the broker copy a message that failed at this attempt, and waits; false if it does not. */
+  boolean sendBack(Held held, int delayLevel, int attempt) {
+    if (listening.broadcasts()) {
+      return false;
+    }
+    Request request = listening.group().sendBack(held.message(), delayLevel);
+    // By this the broker tells why it is a dead letter; it knows nothing of attempts in order.
+    listening
+        .failures()
+        .attempts()
+        .ifPresent(most -> request.with("maxReconsumeTimes", attempt >= most ? 0 : most - 1));
+    String what = "giving back message " + held.message().id();
+    try {
+      Futures.await(session.ask(held.broker(), request, what), () -> what);
+      return true;
+    } catch (ClientException e) {
+      log.warn("{}; it is tried here again", e.getMessage());
+      return false;
+    }
   }
 
   /** Calls the listener; returns what it threw. */
@@ -142,12 +182,15 @@ final class Workers {
     long after = System.nanoTime();
     delivery.progressed(after);
     workload.handled(messages.size(), after - before);
-    Listening.Selection of = listening.selection();
     session
         .transport()
         .tell(events ->
             events.handled(
-                of.topic(), of.group(), messages.size(), after - before, failure != null));
+                messages.get(0).topic(),
+                listening.group().name(),
+                messages.size(),
+                after - before,
+                failure != null));
     return failure;
   }
 

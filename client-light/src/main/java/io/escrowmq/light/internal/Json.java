@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param text of a string, a number or a truth value
  * @param members of an object
- * @param items of an array
+ * @param items of an array; of an object whose names are objects, these with their values as texts
  */
 public record Json(String text, Map<String, Json> members, List<Json> items) {
 
@@ -19,7 +19,7 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
   private static final int DEEPEST = 32;
 
   /**
-   * Reads a text. Names need no quotes: Apache RocketMQ writes numbers there.
+   * Reads a text. Names need no quotes: Apache RocketMQ writes numbers and objects there.
    *
    * @throws IllegalArgumentException if it is no JSON
    */
@@ -73,8 +73,9 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
       }
       if (takes('{')) {
         Map<String, Json> members = new LinkedHashMap<>();
-        each('}', () -> members.put(name(), value(depth + 1)));
-        return new Json("", members, List.of());
+        List<Json> keyed = new ArrayList<>();
+        each('}', () -> member(members, keyed, depth + 1));
+        return new Json("", members, keyed);
       }
       if (takes('[')) {
         List<Json> items = new ArrayList<>();
@@ -95,10 +96,16 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
       }
     }
 
-    private String name() {
-      String name = scalar();
-      expect(':');
-      return name;
+    private void member(Map<String, Json> members, List<Json> keyed, int depth) {
+      if (peek() == '{') {
+        Json name = value(depth);
+        expect(':');
+        keyed.add(new Json(value(depth).text(), name.members(), List.of()));
+      } else {
+        String name = scalar();
+        expect(':');
+        members.put(name, value(depth));
+      }
     }
 
     private String scalar() {

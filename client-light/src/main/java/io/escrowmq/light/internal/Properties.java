@@ -1,6 +1,5 @@
 package io.escrowmq.light.internal;
 
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,30 +24,57 @@ public final class Properties {
   public static final String CLUSTER = "CLUSTER";
   public static final String TYPE = "MSG_TYPE";
   public static final String RECEIPT = "POP_CK";
+  public static final String RETRY_TOPIC = "RETRY_TOPIC";
+  public static final String PRODUCER_GROUP = "PGROUP";
 
   private static final char NAME_END = '\u0001';
   private static final char VALUE_END = '\u0002';
 
   private static final List<String> RESERVED_PREFIXES = List.of("EMQ_", "TIMER_", "__", "_SYS_");
 
-  private static final Set<String> RESERVED =
-      Set.of(
+  /** The official client refuses these from applications. */
+  private static final Set<String> OF_THE_PROTOCOL =
+      namesIn(
           """
-          KEYS TAGS WAIT DELAY RETRY_TOPIC ORIGIN_GROUP REAL_TOPIC REAL_QID TRAN_MSG PGROUP
-          MIN_OFFSET MAX_OFFSET BUYER_ID ORIGIN_MESSAGE_ID TRANSFER_FLAG CORRECTION_FLAG MQ2_FLAG
-          RECONSUME_TIME MSG_REGION TRACE_ON UNIQ_KEY EXTEND_UNIQ_INFO MAX_RECONSUME_TIMES
-          CONSUME_START_TIME INNER_NUM INNER_BASE DUP_INFO CHECK_IMMUNITY_TIME_IN_SECONDS
-          TRAN_PREPARED_QUEUE_OFFSET TRANSACTION_CHECK_TIMES INSTANCE_ID CORRELATION_ID
-          REPLY_TO_CLIENT TTL ARRIVE_TIME PUSH_REPLY_TIME CLUSTER MSG_TYPE POP_CK POP_CK_OFFSET
-          1ST_POP_TIME REDIRECT INNER_MULTI_DISPATCH INNER_MULTI_QUEUE_OFFSET TRACE_CONTEXT
-          BORN_TIMESTAMP DLQ_ORIGIN_TOPIC DLQ_ORIGIN_MESSAGE_ID\
+          1ST_POP_TIME ARRIVE_TIME BORN_TIMESTAMP BUYER_ID CLUSTER CONSUME_START_TIME CORRECTION_FLAG
+          CORRELATION_ID DELAY DLQ_ORIGIN_MESSAGE_ID DLQ_ORIGIN_TOPIC DUP_INFO EXTEND_UNIQ_INFO
+          INNER_MULTI_QUEUE_OFFSET INSTANCE_ID KEYS MAX_OFFSET MAX_RECONSUME_TIMES MIN_OFFSET MQ2_FLAG
+          MSG_REGION MSG_TYPE ORIGIN_GROUP ORIGIN_MESSAGE_ID PGROUP POP_CK POP_CK_OFFSET PUSH_REPLY_TIME
+          REAL_QID REAL_TOPIC RECONSUME_TIME REPLY_TO_CLIENT RETRY_TOPIC TAGS TIMER_DELAY_LEVEL
+          TIMER_DELAY_MS TIMER_DELAY_SEC TIMER_DELIVER_MS TIMER_DEL_UNIQKEY TIMER_DEQUEUE_MS
+          TIMER_ENQUEUE_MS TIMER_OUT_MS TIMER_ROLL_TIMES TRACE_ON TRANSFER_FLAG TRAN_MSG
+          TRAN_PREPARED_QUEUE_OFFSET TTL UNIQ_KEY WAIT _SYS_MSG_PRIORITY_ __BORNHOST __CRC32# __LITE_TOPIC
+          """);
+
+  /** It lets these pass, although servers read or write them. */
+  private static final Set<String> OF_SERVERS =
+      namesIn(
           """
-              .split("[ \n]", -1));
+          INNER_NUM INNER_BASE CHECK_IMMUNITY_TIME_IN_SECONDS TRANSACTION_CHECK_TIMES REDIRECT
+          INNER_MULTI_DISPATCH TRACE_CONTEXT
+          """);
 
   private Properties() {}
 
+  private static Set<String> namesIn(String text) {
+    return Set.of(text.strip().split("\\s+", -1));
+  }
+
+  /** True if the name means something to a server, or may one day. */
   public static boolean isReserved(String name) {
-    return RESERVED.contains(name) || RESERVED_PREFIXES.stream().anyMatch(name::startsWith);
+    return isOfTheProtocol(name)
+        || OF_SERVERS.contains(name)
+        || RESERVED_PREFIXES.stream().anyMatch(name::startsWith);
+  }
+
+  /** True for those reserved names that no application could ever give a property. */
+  public static boolean isOfTheProtocol(String name) {
+    return OF_THE_PROTOCOL.contains(name);
+  }
+
+  /** True if a name or a value would end before its end. */
+  public static boolean hasSeparator(String text) {
+    return text.indexOf(NAME_END) >= 0 || text.indexOf(VALUE_END) >= 0;
   }
 
   /** The text with one more property; an earlier one of that name is left out. */
@@ -82,16 +108,16 @@ public final class Properties {
     return end < 0 ? text.length() : end;
   }
 
-  /** Those of the application, in their order. */
-  public static Map<String, String> own(String text) {
-    Map<String, String> own = new LinkedHashMap<>();
+  /** All of them, in their order, in a map that is the caller's. */
+  public static Map<String, String> all(String text) {
+    Map<String, String> all = new LinkedHashMap<>();
     for (String property : text.split(String.valueOf(VALUE_END), -1)) {
       int end = property.indexOf(NAME_END);
-      if (end > 0 && !isReserved(property.substring(0, end))) {
-        own.put(property.substring(0, end), property.substring(end + 1));
+      if (end > 0) {
+        all.put(property.substring(0, end), property.substring(end + 1));
       }
     }
-    return Collections.unmodifiableMap(own);
+    return all;
   }
 
   /**

@@ -96,6 +96,11 @@ public record Receipt(Pop pop, long offset, long endsNanos) {
 
   /** Asks that the message be invisible to the group for so long from now on. */
   public Request change(String group, String origin, String broker, long invisibleMs) {
+    return about(Codes.CHANGE_LEASE, group, origin, broker).with("invisibleTime", invisibleMs);
+  }
+
+  /** A request about this delivery of a message of the topic {@code origin}. */
+  public Request about(int code, String group, String origin, String broker) {
     String topic =
         pop.retry().equals("0")
             ? origin
@@ -112,13 +117,12 @@ public record Receipt(Pop pop, long offset, long endsNanos) {
                 offset)
             .map(String::valueOf)
             .collect(Collectors.joining(" "));
-    return new Request(Codes.CHANGE_LEASE)
+    return new Request(code)
         .with("consumerGroup", group)
         .with("topic", topic)
         .with("queueId", pop.queue())
         .with("offset", offset)
-        .with("extraInfo", text)
-        .with("invisibleTime", invisibleMs);
+        .with("extraInfo", text);
   }
 
   /** The receipt that takes the place of this one after such a change. */

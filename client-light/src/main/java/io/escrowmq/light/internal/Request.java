@@ -11,6 +11,12 @@ public final class Request {
   /** How long the first try of a request waits for its answer, unless it says otherwise. */
   public static final long USUAL_LIMIT_MS = 3_000;
 
+  /** The broker chooses: by the ordering key if there is one, else in turns. */
+  public static final int ANY_QUEUE = -1;
+
+  /** Asked for a topic that a message creates. */
+  public static final int NEW_QUEUES = 4;
+
   private static final byte[] EMPTY = {};
 
   private final int code;
@@ -34,6 +40,19 @@ public final class Request {
 
   public Request with(String name, boolean value) {
     return with(name, Boolean.toString(value));
+  }
+
+  /** With the fields of every request that brings messages. */
+  public Request sending(
+      String producerGroup, String topic, int queue, long bornMs, int systemFlag) {
+    return with("producerGroup", producerGroup)
+        .with("topic", topic)
+        .with("defaultTopic", Codes.TEMPLATE_TOPIC)
+        .with("defaultTopicQueueNums", NEW_QUEUES)
+        .with("queueId", queue)
+        .with("sysFlag", systemFlag)
+        .with("bornTimestamp", bornMs)
+        .with("flag", "0");
   }
 
   public Request withBody(byte[] bytes) {

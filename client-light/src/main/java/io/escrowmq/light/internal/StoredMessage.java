@@ -1,13 +1,20 @@
 package io.escrowmq.light.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.InflaterInputStream;
 
 /**
@@ -15,6 +22,7 @@ import java.util.zip.InflaterInputStream;
  *
  * @param earlierAttempts deliveries to the group before this one
  * @param body as it is stored, perhaps compressed; a view of the frame
+ * @param bytes all of it; a view too
  */
 public record StoredMessage(
     String topic,
@@ -24,12 +32,20 @@ public record StoredMessage(
     long bornMs,
     int earlierAttempts,
     ByteBuffer body,
-    String properties) {
+    String properties,
+    ByteBuffer bytes) {
 
   /** A body that is larger when it is unpacked is refused. */
   public static final int MOST_UNPACKED_BYTES = 64 << 20;
 
   private static final int MAGIC_OF_LONG_TOPICS = 0xDAA320AB;
+  private static final int POSITION_AT = 28;
+  private static final int SYSTEM_FLAG_AT = 36;
+  private static final int BORN_HOST_AT = 48;
+
+  /** Up to the length of the body, where both hosts have IPv4. */
+  private static final int HEAD_BYTES = 84;
+
   private static final int COMPRESSED = 0x1;
   private static final int BORN_HOST_V6 = 0x10;
   private static final int STORE_HOST_V6 = 0x20;
@@ -46,7 +62,7 @@ public record StoredMessage(
     List<StoredMessage> all = new ArrayList<>();
     try {
       while (in.hasRemaining()) {
-        all.add(of(Frames.take(in, in.getInt() - Integer.BYTES)));
+        all.add(of(Frames.take(in, in.duplicate().getInt())));
       }
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("message " + all.size() + " is cut off", e);
@@ -54,7 +70,25 @@ public record StoredMessage(
     return all;
   }
 
-  private static StoredMessage of(ByteBuffer in) {
+  /** One that was never stored, such as a reply: it has no place and no hosts. */
+  public static StoredMessage unstored(
+      String topic, ByteBuffer body, String properties, int systemFlag, long bornMs) {
+    byte[] name = topic.getBytes(UTF_8);
+    byte[] text = properties.getBytes(UTF_8);
+    int size =
+        HEAD_BYTES + Integer.BYTES + body.remaining() + 2 * Short.BYTES + name.length + text.length;
+    ByteBuffer out = ByteBuffer.allocate(size).putInt(size).putInt(MAGIC_OF_LONG_TOPICS);
+    out.position(SYSTEM_FLAG_AT)
+        .putInt(systemFlag & ~(BORN_HOST_V6 | STORE_HOST_V6))
+        .putLong(bornMs);
+    out.position(HEAD_BYTES).putInt(body.remaining()).put(body.duplicate());
+    out.putShort((short) name.length).put(name).putShort((short) text.length).put(text);
+    return of(out.flip());
+  }
+
+  private static StoredMessage of(ByteBuffer bytes) {
+    ByteBuffer in = bytes.duplicate();
+    Frames.skip(in, Integer.BYTES); // size
     int magic = in.getInt();
     Frames.skip(in, Integer.BYTES); // checksum
     int queue = in.getInt();
@@ -74,7 +108,67 @@ public record StoredMessage(
             in, magic == MAGIC_OF_LONG_TOPICS ? in.getShort() : Byte.toUnsignedInt(in.get()));
     String properties = Frames.text(in, Short.toUnsignedInt(in.getShort()));
     return new StoredMessage(
-        topic, queue, offset, systemFlag, bornMs, earlierAttempts, body, properties);
+        topic, queue, offset, systemFlag, bornMs, earlierAttempts, body, properties, bytes);
+  }
+
+  /** The same, as if it had been stored again after so many attempts. */
+  public StoredMessage after(int attempts) {
+    return new StoredMessage(
+        topic, queue, offset, systemFlag, bornMs, attempts, body, properties, bytes);
+  }
+
+  /** One of its properties. */
+  public Optional<String> property(String name) {
+    return Properties.find(properties, name);
+  }
+
+  /**
+   * What its producer called it; if nothing, where it is stored, as official clients write that.
+   */
+  public String id() {
+    return property(Properties.ID)
+        .orElseGet(() -> {
+          HexFormat hex = HexFormat.of().withUpperCase();
+          int from = bytes.arrayOffset() + storeHostAt();
+          return hex.formatHex(bytes.array(), from, from + hostBytes(systemFlag & STORE_HOST_V6))
+              + hex.toHexDigits(position());
+        });
+  }
+
+  /** Its place in the broker's store. */
+  public long position() {
+    return bytes.getLong(POSITION_AT);
+  }
+
+  /** When the broker stored it. */
+  public long storeMs() {
+    return bytes.getLong(storeHostAt() - Long.BYTES);
+  }
+
+  /** Where it was sent from. */
+  public InetSocketAddress bornHost() {
+    return host(BORN_HOST_AT, systemFlag & BORN_HOST_V6);
+  }
+
+  /** The broker's address. */
+  public InetSocketAddress storeHost() {
+    return host(storeHostAt(), systemFlag & STORE_HOST_V6);
+  }
+
+  private int storeHostAt() {
+    return BORN_HOST_AT + hostBytes(systemFlag & BORN_HOST_V6) + Long.BYTES;
+  }
+
+  private InetSocketAddress host(int at, int v6) {
+    byte[] address = new byte[hostBytes(v6) - Integer.BYTES];
+    bytes.get(at, address);
+    try {
+      return new InetSocketAddress(
+          InetAddress.getByAddress(address),
+          Short.toUnsignedInt((short) bytes.getInt(at + address.length)));
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("an address of " + address.length + " bytes", e);
+    }
   }
 
   private static int hostBytes(int v6) {

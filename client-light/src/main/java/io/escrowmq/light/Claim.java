@@ -1,0 +1,178 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Group;
+import io.escrowmq.light.internal.Progress;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.Request;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a broker knows of one reader of a queue: the offset that it has reached, and in order its
+ * lock. Of a broadcast it knows neither. Thread-safe; nothing here blocks.
+ */
+final class Claim {
+
+  private static final Logger log = LoggerFactory.getLogger(Claim.class);
+
+  /** What was done within this time comes again if the client dies. */
+  private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Brokers keep a lock for a minute. */
+  private static final long LOCK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Session session;
+  private final Group group;
+  private final QueueName queue;
+  private final Link broker;
+  private final boolean locks;
+  private volatile long lockedNanos = System.nanoTime() - LOCK_NANOS;
+
+  /** A broker that starts anew has forgotten the lock. */
+  private volatile @Nullable Connection lockedOver;
+
+  private volatile long committed = Group.NO_OFFSET;
+  private long committedNanos = System.nanoTime();
+  private volatile CompletableFuture<?> commit = Futures.DONE;
+  private volatile CompletableFuture<?> renewal = Futures.DONE;
+
+  Claim(Session session, Listening listening, QueueName queue) {
+    this.session = session;
+    this.group = listening.group();
+    this.queue = queue;
+    this.broker = session.routes().brokers().named(queue.broker());
+    this.locks = listening.isOrdered() && !isBroadcast();
+  }
+
+  QueueName queue() {
+    return queue;
+  }
+
+  Link broker() {
+    return broker;
+  }
+
+  private boolean isBroadcast() {
+    return group.manner() == Group.Manner.BROADCAST;
+  }
+
+  /** Where to begin; {@link Group#NO_OFFSET} while another member has the lock. */
+  CompletableFuture<Long> take(long placeOfBroadcast) {
+    if (isBroadcast()) {
+      return placeOfBroadcast == Group.NO_OFFSET
+          ? offset(Codes.MAX_OFFSET)
+          : CompletableFuture.completedFuture(placeOfBroadcast);
+    }
+    return (locks ? lock() : Futures.DONE)
+        .thenCompose(mine ->
+            mine
+                ? offset(Codes.COMMITTED_OFFSET)
+                : CompletableFuture.completedFuture(Group.NO_OFFSET));
+  }
+
+  /** A new group begins at 0, and its first pull is told where the oldest message is. */
+  private CompletableFuture<Long> offset(int code) {
+    Exchange.Ask ask = ask(group.about(code, queue), Set.of(Codes.NOTHING_STORED), () -> true);
+    return Exchange.begin(session.transport(), ask)
+        .thenApply(answer -> {
+          long offset = answer.code() == Codes.SUCCESS ? Math.max(0, answer.number("offset")) : 0;
+          committed = offset;
+          return offset;
+        });
+  }
+
+  private CompletableFuture<Boolean> lock() {
+    long askedNanos = System.nanoTime();
+    Connection over = broker.ready();
+    return session
+        .askBriefly(ask(group.locking(Codes.LOCK, queue, session.clientId()), Set.of(), () -> true))
+        .thenApply(answer -> {
+          boolean mine = !answer.json().get("lockOKMQSet").items().isEmpty();
+          lockedNanos = mine ? askedNanos : askedNanos - LOCK_NANOS;
+          lockedOver = over;
+          return mine;
+        });
+  }
+
+  /** False if the order is at risk, because another member may have the lock. */
+  boolean isSafe() {
+    return !locks || System.nanoTime() - lockedNanos < LOCK_NANOS;
+  }
+
+  /** For the timer's thread. Without an answer the lock lasts as long as it did. */
+  void renewIfDue(long nowNanos) {
+    Connection now = broker.ready();
+    if (locks
+        && now != null
+        && renewal.isDone()
+        && (nowNanos - lockedNanos >= RENEWAL_NANOS || !now.equals(lockedOver))) {
+      renewal = lock();
+    }
+  }
+
+  CompletableFuture<Frame> pull(Progress progress, int count) {
+    Request request =
+        group.pull(
+            queue, progress.next(), count, isBroadcast() ? Group.NO_OFFSET : progress.done());
+    return session.askPatiently(ask(request, Codes.NOTHING_PULLED, () -> !progress.isClosed()));
+  }
+
+  /** For the timer's thread. What fails is said again the next time, and by each pull. */
+  void commitIfDue(long offset, long nowNanos) {
+    if (!isBroadcast()
+        && offset != committed
+        && nowNanos - committedNanos >= COMMIT_NANOS
+        && commit.isDone()) {
+      committedNanos = nowNanos;
+      commit =
+          session.farewell(broker, group.commit(queue, offset)).thenRun(() -> committed = offset);
+    }
+  }
+
+  /**
+   * The last words, behind all earlier ones.
+   *
+   * @param quiet false if a listener still has a message: then the lock stays until it runs out
+   */
+  CompletableFuture<?> giveUp(long offset, boolean quiet) {
+    CompletableFuture<?> said = Futures.allEnded(List.of(commit, renewal));
+    if (!isBroadcast() && offset != Group.NO_OFFSET) {
+      said =
+          said.thenCompose(before -> session.farewell(broker, group.commit(queue, offset)))
+              .handle((answer, failure) -> {
+                if (failure != null && offset != committed) {
+                  log.warn(
+                      "Messages of {} come again to group {}: {}",
+                      queue,
+                      group.name(),
+                      Futures.failureOf(failure).getMessage());
+                }
+                return true;
+              });
+    }
+    return locks && quiet
+        ? said.thenCompose(before ->
+            session.farewell(broker, group.locking(Codes.UNLOCK, queue, session.clientId())))
+        : said;
+  }
+
+  private Exchange.Ask ask(Request request, Set<Integer> others, BooleanSupplier wanted) {
+    return new Exchange.Ask(
+        broker,
+        request,
+        "receiving for group " + group.name() + " from " + queue,
+        others,
+        wanted,
+        true);
+  }
+}

@@ -1,0 +1,236 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Group;
+import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.Selection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client in a group whose members share out the queues. Each member works its share out by
+ * itself, from the sorted queues and the sorted ids of all members, just as official consumers do:
+ * so both kinds can be in one group. Thread-safe; nothing here blocks.
+ */
+final class Member {
+
+  private static final Logger log = LoggerFactory.getLogger(Member.class);
+
+  /** In case that the news of a change is lost. */
+  private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Session session;
+  private final Group group;
+  private final Watcher watcher;
+  private final Map<String, TopicWatch> topics = new LinkedHashMap<>();
+
+  /** What the last route of each topic had. */
+  private final Map<String, List<QueueName>> queues = new ConcurrentHashMap<>();
+
+  /** A broker forgets a member with its connection. */
+  private final Map<Link, Connection> greeted = new ConcurrentHashMap<>();
+
+  private final AtomicBoolean sharing = new AtomicBoolean();
+  private volatile boolean outdated;
+  private volatile long dueNanos = System.nanoTime() + ROUND_NANOS;
+  private volatile @Nullable ClientException trouble;
+  private volatile boolean left;
+
+  /** Hears what concerns the member. Must not block. */
+  interface Watcher {
+
+    /** After each round, for each topic of which a name server has said something. */
+    void shared(String topic, List<QueueName> all, List<QueueName> mine);
+
+    /** An operator has moved the group. */
+    default void moved(QueueName queue, long offset) {}
+  }
+
+  /**
+   * Joins when it is first cared for.
+   *
+   * @throws IllegalStateException if the client is a member already
+   */
+  Member(Session session, Group group, Watcher watcher) {
+    this.session = session;
+    this.group = group;
+    this.watcher = watcher;
+    for (Selection selection : group.selections()) {
+      String topic = selection.topic();
+      topics.put(
+          topic, new TopicWatch(session.routes(), group, topic, route -> routed(topic, route)));
+    }
+    if (session.members().putIfAbsent(group.name(), this) != null) {
+      throw new IllegalStateException(
+          "this client reads the queues of group "
+              + group.name()
+              + " already: close that subscription first, or name all topics in one");
+    }
+  }
+
+  private void routed(String topic, Route route) {
+    List<QueueName> all = route.readQueues(topic);
+    if (!all.equals(queues.put(topic, all))) {
+      shareAgain();
+    }
+  }
+
+  void care(long nowNanos) {
+    if (!left) {
+      topics.values().forEach(topic -> topic.care(nowNanos));
+      if (nowNanos - dueNanos >= 0 || greeted.keySet().stream().anyMatch(this::hasForgotten)) {
+        dueNanos = nowNanos + ROUND_NANOS;
+        shareAgain();
+      }
+    }
+  }
+
+  private boolean hasForgotten(Link broker) {
+    Connection now = broker.ready();
+    if (now == null) {
+      broker.search();
+    }
+    return now != null && !now.equals(greeted.get(broker)) && greeted.remove(broker) != null;
+  }
+
+  /** A broker says that members have come or gone, or that the group was moved. */
+  void told(Frame request) {
+    if (request.code() == Codes.MEMBERS_CHANGED) {
+      shareAgain();
+    } else {
+      for (Json entry : request.json().get("offsetTable").items()) {
+        watcher.moved(QueueName.of(entry), Long.parseLong(entry.text()));
+      }
+    }
+  }
+
+  private void shareAgain() {
+    outdated = true;
+    runRound();
+  }
+
+  private void runRound() {
+    if (outdated && !left && sharing.compareAndSet(false, true)) {
+      outdated = false;
+      Futures.then(round(Map.copyOf(queues)), (done, failure) -> ended(failure));
+    }
+  }
+
+  /** A broker that is away does not keep the queues of the others from being shared out. */
+  private CompletableFuture<?> round(Map<String, List<QueueName>> all) {
+    List<Link> brokers =
+        all.values().stream()
+            .flatMap(List::stream)
+            .map(QueueName::broker)
+            .distinct()
+            .sorted()
+            .map(session.routes().brokers()::named)
+            .toList();
+    List<CompletableFuture<Link>> greetings = brokers.stream().map(this::greet).toList();
+    return Futures.allEnded(greetings)
+        .thenCompose(ended -> members(greetings))
+        .thenAccept(members -> share(all, members))
+        .thenRun(() -> greetings.forEach(CompletableFuture::join));
+  }
+
+  private CompletableFuture<Link> greet(Link broker) {
+    Connection before = broker.ready();
+    CompletableFuture<Frame> said = ask(broker, group.heartbeat(session.clientId()));
+    for (Selection selection : group.selections()) {
+      if (selection.isCondition() && !greeted.containsKey(broker)) {
+        said = said.thenCompose(answer -> ask(broker, group.check(selection, session.clientId())));
+      }
+    }
+    return said.thenApply(answer -> {
+      Connection over = before == null ? broker.ready() : before;
+      if (over != null && greeted.put(broker, over) == null) {
+        topics.values().stream().filter(TopicWatch::isRetryTopic).forEach(TopicWatch::look);
+      }
+      return broker;
+    });
+  }
+
+  private CompletableFuture<List<String>> members(List<CompletableFuture<Link>> greetings) {
+    if (greetings.isEmpty() || group.manner() == Group.Manner.BROADCAST) {
+      return CompletableFuture.completedFuture(List.of(session.clientId()));
+    }
+    return greetings.stream()
+        .filter(greeting -> !greeting.isCompletedExceptionally())
+        .findFirst()
+        .orElse(greetings.get(0))
+        .thenCompose(broker -> ask(broker, group.members()))
+        .thenApply(answer ->
+            answer.json().get("consumerIdList").items().stream().map(Json::text).sorted().toList());
+  }
+
+  private void share(Map<String, List<QueueName>> all, List<String> members) {
+    int self = members.indexOf(session.clientId());
+    if (self < 0) { // the broker has started anew since the heartbeat
+      throw new ClientException(
+          ClientException.Kind.UNAVAILABLE,
+          "the broker does not know this member of " + group + " yet");
+    }
+    if (!left) {
+      all.forEach(
+          (topic, its) -> watcher.shared(topic, its, QueueName.share(its, self, members.size())));
+    }
+  }
+
+  private void ended(@Nullable ClientException failure) {
+    if (failure != null) {
+      dueNanos = System.nanoTime() + RETRY_NANOS;
+      if (trouble == null && !left) {
+        log.warn("{} is held up, and tries again: {}", group, failure.getMessage());
+      }
+    }
+    trouble = failure;
+    sharing.set(false);
+    runRound();
+  }
+
+  private CompletableFuture<Frame> ask(Link broker, Request request) {
+    return session.askBriefly(
+        new Exchange.Ask(broker, request, "joining " + group, Set.of(), () -> !left, true));
+  }
+
+  Optional<ClientException> trouble() {
+    return topics.values().stream()
+        .flatMap(topic -> topic.trouble().stream())
+        .findFirst()
+        .or(() -> Optional.ofNullable(trouble));
+  }
+
+  /** Leaves the group; does not wait for a broker that is away. */
+  CompletableFuture<?> leave() {
+    if (left) {
+      return Futures.DONE;
+    }
+    left = true;
+    List<CompletableFuture<Frame>> farewells =
+        queues.values().stream()
+            .flatMap(List::stream)
+            .map(QueueName::broker)
+            .distinct()
+            .map(broker ->
+                session.farewell(
+                    session.routes().brokers().named(broker), group.leaving(session.clientId())))
+            .toList();
+    session.members().remove(group.name(), this);
+    return Futures.allEnded(farewells);
+  }
+}

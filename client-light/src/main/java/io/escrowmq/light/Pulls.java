@@ -1,0 +1,137 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.Group;
+import io.escrowmq.light.internal.QueueName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Reads the queues that are a member's share, or all of them for a broadcast. */
+final class Pulls implements Source, Member.Watcher {
+
+  private final Session session;
+  private final Workers workers;
+  private final Member member;
+
+  /** By topic. */
+  private final Map<String, List<QueueName>> shares = new ConcurrentHashMap<>();
+
+  /** A queue has its next reader only when the last one has ended. */
+  private final Map<QueueName, QueueReader> readers = new ConcurrentHashMap<>();
+
+  /** Those that wait for the workers to have room. */
+  private final Queue<QueueReader> resting = new ConcurrentLinkedQueue<>();
+
+  /** Where a broadcast goes on. No broker keeps that. */
+  private final Map<QueueName, Long> places = new ConcurrentHashMap<>();
+
+  Pulls(Session session, Workers workers) {
+    this.session = session;
+    this.workers = workers;
+    this.member = new Member(session, workers.listening().group(), this);
+  }
+
+  @Override
+  public void shared(String topic, List<QueueName> all, List<QueueName> mine) {
+    // All that is in a queue which comes later was sent while this member ran.
+    long start = shares.containsKey(topic) ? 0 : Group.NO_OFFSET;
+    all.forEach(queue -> places.putIfAbsent(queue, start));
+    shares.put(topic, mine);
+    for (QueueReader reader : readers.values()) {
+      if (reader.queue().topic().equals(topic) && !mine.contains(reader.queue())) {
+        reader.handOver();
+      }
+    }
+    takeUp();
+  }
+
+  private void takeUp() {
+    for (List<QueueName> share : shares.values()) {
+      for (QueueName queue : share) {
+        if (!workers.isClosing() && !readers.containsKey(queue)) {
+          takeUp(queue);
+        }
+      }
+    }
+  }
+
+  private void takeUp(QueueName queue) {
+    QueueReader reader = new QueueReader(session, workers, queue, resting::add);
+    if (readers.putIfAbsent(queue, reader) == null) {
+      reader.start(places.getOrDefault(queue, Group.NO_OFFSET));
+      Futures.then(
+          reader.ended(),
+          (offset, failure) -> {
+            if (offset != null && offset != Group.NO_OFFSET) {
+              places.put(queue, offset);
+            }
+            readers.remove(queue);
+          });
+      if (workers.isClosing() || !shares.getOrDefault(queue.topic(), List.of()).contains(queue)) {
+        reader.handOver(); // that changed meanwhile
+      }
+    }
+  }
+
+  @Override
+  public void moved(QueueName queue, long offset) {
+    QueueReader reader = readers.get(queue);
+    if (reader != null) {
+      reader.moveTo(offset);
+    }
+  }
+
+  @Override
+  public void care(long nowNanos) {
+    member.care(nowNanos);
+    readers.values().forEach(reader -> reader.care(nowNanos));
+    takeUp();
+    resume();
+  }
+
+  @Override
+  public void resume() {
+    while (!resting.isEmpty() && workers.wanted() > 0) {
+      QueueReader reader = resting.poll();
+      if (reader != null) {
+        reader.pull();
+      }
+    }
+  }
+
+  @Override
+  public boolean hasStarted() {
+    Group group = workers.listening().group();
+    return group.selections().stream().allMatch(it -> shares.containsKey(it.topic()))
+        && (group.manner() != Group.Manner.BROADCAST
+            || shares.values().stream()
+                .flatMap(List::stream)
+                .map(readers::get)
+                .allMatch(it -> it != null && it.hasStarted()));
+  }
+
+  @Override
+  public Optional<ClientException> trouble() {
+    return member
+        .trouble()
+        .or(() -> readers.values().stream().flatMap(it -> it.trouble().stream()).findFirst());
+  }
+
+  @Override
+  public void beginToClose() {
+    readers.values().forEach(QueueReader::close);
+  }
+
+  /** First the offsets: the other members take the queues as soon as this one has left. */
+  @Override
+  public CompletableFuture<?> leave() {
+    List<QueueReader> all = List.copyOf(readers.values());
+    all.forEach(QueueReader::end);
+    return Futures.allEnded(all.stream().map(QueueReader::ended).toList())
+        .thenCompose(ended -> member.leave());
+  }
+}

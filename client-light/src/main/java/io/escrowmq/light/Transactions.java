@@ -1,0 +1,57 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.Request;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Begins the transactions of one producer group. Immutable. */
+public final class Transactions {
+
+  private final EscrowClient client;
+  private final String group;
+  private final Duration timeout;
+
+  Transactions(EscrowClient client, String group, Duration timeout) {
+    this.client = client;
+    this.group = group;
+    this.timeout = timeout;
+  }
+
+  /**
+   * The same, with another time-out than the client's for adding messages and for deciding: an
+   * application holds the locks of its database meanwhile.
+   */
+  public Transactions timeout(Duration time) {
+    return new Transactions(client, group, EscrowClient.positive("the time-out", time));
+  }
+
+  /** As {@link EscrowClient#begin}. */
+  public Transaction begin(String key) {
+    client.requireUsable();
+    return new Transaction(this, Properties.checked("the key of a transaction", key));
+  }
+
+  String group() {
+    return group;
+  }
+
+  Session session() {
+    return client.session();
+  }
+
+  Sender sender() {
+    return client.sender();
+  }
+
+  long deadline() {
+    return System.nanoTime() + timeout.toNanos();
+  }
+
+  CompletableFuture<Frame> ask(
+      Link broker, Request request, String what, long deadline, boolean mayBlock) {
+    return Exchange.begin(
+        session().transport(), new Exchange.Ask(broker, request, what), deadline, mayBlock);
+  }
+}

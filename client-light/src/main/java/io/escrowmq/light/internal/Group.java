@@ -1,0 +1,194 @@
+package io.escrowmq.light.internal;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A consumer group as one client takes part in it, and the requests that it makes for that (source:
+ * the request headers of Apache RocketMQ 5.x).
+ *
+ * @param selections one for each topic
+ */
+public record Group(String name, Manner manner, List<Selection> selections) {
+
+  /** How long a broker keeps a pull or a notification while there is nothing. */
+  public static final long WAIT_MS = 10_000;
+
+  /** In place of an offset: the broker is told none. */
+  public static final long NO_OFFSET = -1;
+
+  /** One larger message comes alone. */
+  private static final int MOST_PULLED_BYTES = 512 << 10;
+
+  private static final int COMMITS = 1;
+  private static final int MAY_WAIT = 2;
+  private static final int HAS_SELECTION = 4;
+
+  /** How members get their messages. */
+  public enum Manner {
+    /** The broker lends single messages to whoever asks. */
+    POP,
+    /** Members share out the queues, and a listener is called. */
+    PULL,
+    /** The same, and the application asks for messages. */
+    POLL,
+    /** Each member reads all queues. */
+    BROADCAST
+  }
+
+  public Group {
+    selections = List.copyOf(selections);
+  }
+
+  /** Where brokers put the messages that members have sent back. */
+  public String retryTopic() {
+    return "%RETRY%" + name;
+  }
+
+  /** The same, and all of its {@link #retryTopic}. */
+  public Group withRetries() {
+    return new Group(
+        name,
+        manner,
+        Stream.concat(selections.stream(), Stream.of(selection(retryTopic()))).distinct().toList());
+  }
+
+  /** What the group wants of a topic; everything if it has said nothing. */
+  public Selection selection(String topic) {
+    return selections.stream()
+        .filter(it -> it.topic().equals(topic))
+        .findFirst()
+        .orElseGet(() -> Selection.all(topic));
+  }
+
+  /** Makes a client a member. Brokers add up what the heartbeats of a connection say. */
+  public Request heartbeat(String clientId) {
+    String type =
+        switch (manner) {
+          case POP -> "CONSUME_POP";
+          case POLL -> "CONSUME_ACTIVELY";
+          case PULL, BROADCAST -> "CONSUME_PASSIVELY";
+        };
+    boolean broadcast = manner == Manner.BROADCAST;
+    return new Request(Codes.HEARTBEAT)
+        .withBody(
+            """
+            {"clientID":%s,"producerDataSet":[],"consumerDataSet":[{"groupName":%s,"consumeType":"%s",\
+            "messageModel":"%s","consumeFromWhere":"%s","subscriptionDataSet":%s}]}\
+            """
+                .formatted(
+                    Json.quote(clientId),
+                    Json.quote(name),
+                    type,
+                    broadcast ? "BROADCASTING" : "CLUSTERING",
+                    broadcast ? "CONSUME_FROM_LAST_OFFSET" : "CONSUME_FROM_FIRST_OFFSET",
+                    selections.stream().map(Selection::json).toList()));
+  }
+
+  /** Ends a membership. */
+  public Request leaving(String clientId) {
+    return about(Codes.UNREGISTER).with("clientID", clientId);
+  }
+
+  /** Asks for the ids of all members. */
+  public Request members() {
+    return about(Codes.MEMBERS);
+  }
+
+  /** Is refused if the broker cannot read the selection. */
+  public Request check(Selection selection, String clientId) {
+    return new Request(Codes.CHECK_SELECTION)
+        .withBody(
+            "{\"clientId\":%s,\"group\":%s,\"subscriptionData\":%s}"
+                .formatted(Json.quote(clientId), Json.quote(name), selection.json()));
+  }
+
+  /** Lends up to so many messages for a time. It does not wait, so who dies holds no others. */
+  public Request pop(Selection selection, int count, long leaseMs) {
+    return popping(Codes.POP, selection, 0)
+        .with("maxMsgNums", count)
+        .with("invisibleTime", leaseMs)
+        .with("initMode", 0);
+  }
+
+  /** Waits until a pop may find something. */
+  public Request notification(Selection selection, long waitMs) {
+    return popping(Codes.NOTIFICATION, selection, waitMs);
+  }
+
+  private Request popping(int code, Selection selection, long waitMs) {
+    return about(code)
+        .with("topic", selection.topic())
+        .with("queueId", Request.ANY_QUEUE)
+        .with("expType", selection.type())
+        .with("exp", selection.expression())
+        .with("pollTime", waitMs)
+        .with("bornTime", System.currentTimeMillis())
+        .within(WAIT_MS + Request.USUAL_LIMIT_MS);
+  }
+
+  /**
+   * Reads up to so many messages from an offset on, and waits if there are none.
+   *
+   * @param done the group has worked on all before this offset; or {@link #NO_OFFSET}
+   */
+  public Request pull(QueueName queue, long from, int count, long done) {
+    Selection selection = selection(queue.topic());
+    return about(Codes.PULL, queue)
+        .with("queueOffset", from)
+        .with("maxMsgNums", count)
+        .with("maxMsgBytes", MOST_PULLED_BYTES)
+        .with("sysFlag", MAY_WAIT | HAS_SELECTION | (done == NO_OFFSET ? 0 : COMMITS))
+        .with("commitOffset", Math.max(0, done))
+        .with("suspendTimeoutMillis", WAIT_MS)
+        .with("expressionType", selection.type())
+        .with("subscription", selection.expression())
+        .with("subVersion", 0)
+        .within(WAIT_MS + Request.USUAL_LIMIT_MS);
+  }
+
+  /** Says that the group has worked on all messages before the offset. */
+  public Request commit(QueueName queue, long offset) {
+    return about(Codes.COMMIT_OFFSET, queue).with("commitOffset", offset);
+  }
+
+  /**
+   * A request about a queue, such as {@link Codes#COMMITTED_OFFSET} or {@link Codes#MAX_OFFSET}.
+   */
+  public Request about(int code, QueueName queue) {
+    return about(code).with("topic", queue.topic()).with("queueId", queue.id());
+  }
+
+  private Request about(int code) {
+    return new Request(code).with("consumerGroup", name);
+  }
+
+  /** {@link Codes#LOCK} or {@link Codes#UNLOCK}: the queue is this client's alone, or no longer. */
+  public Request locking(int code, QueueName queue, String clientId) {
+    return new Request(code)
+        .withBody(
+            "{\"consumerGroup\":%s,\"clientId\":%s,\"mqSet\":[%s]}"
+                .formatted(Json.quote(name), Json.quote(clientId), queue.json()));
+  }
+
+  /**
+   * Has the broker copy a message for another attempt, or to the dead letters.
+   *
+   * @param delayLevel see {@link DelayLevels}
+   */
+  public Request sendBack(StoredMessage message, int delayLevel) {
+    return new Request(Codes.SEND_BACK)
+        .with("group", name)
+        .with("offset", message.position())
+        .with("originMsgId", message.id())
+        .with("originTopic", message.topic())
+        .with("delayLevel", delayLevel);
+  }
+
+  @Override
+  public String toString() {
+    List<String> topics =
+        selections.stream().map(Selection::topic).filter(it -> !it.equals(retryTopic())).toList();
+    return "group " + name + " on topic " + String.join(", ", topics);
+  }
+}

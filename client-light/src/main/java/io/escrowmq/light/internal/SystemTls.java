@@ -1,0 +1,280 @@
+package io.escrowmq.light.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Encryption as a process sets it up for the official client, by system properties such as {@code
+ * tls.enable} (source: {@code TlsSystemConfig} and {@code TlsHelper} of Apache RocketMQ 5.x). The
+ * libraries that applications set up in this way read the same. As there, host names are not
+ * compared.
+ */
+public final class SystemTls {
+
+  private static final Logger log = LoggerFactory.getLogger(SystemTls.class);
+
+  /** Reads the properties once into fields, which programs also write. */
+  private static final String OFFICIAL = "org.apache.rocketmq.remoting.netty.TlsSystemConfig";
+
+  private static final Pattern KEY =
+      Pattern.compile("-----BEGIN (ENCRYPTED )?PRIVATE KEY-----([^-]+)-");
+
+  private enum Setting {
+    ENABLED("tls.enable", "tlsEnable", "false"),
+    TEST_MODE("tls.test.mode.enable", "tlsTestModeEnable", "true"),
+    CHECKS("tls.client.authServer", "tlsClientAuthServer", "false"),
+    TRUSTED("tls.client.trustCertPath", "tlsClientTrustCertPath", ""),
+    CERTIFICATE("tls.client.certPath", "tlsClientCertPath", ""),
+    KEY_FILE("tls.client.keyPath", "tlsClientKeyPath", ""),
+    PASSWORD("tls.client.keyPassword", "tlsClientKeyPassword", "");
+
+    private final String property;
+    private final String field;
+    private final String otherwise;
+
+    Setting(String property, String field, String otherwise) {
+      this.property = property;
+      this.field = field;
+      this.otherwise = otherwise;
+    }
+
+    boolean isOn() {
+      return Boolean.parseBoolean(text());
+    }
+
+    String text() {
+      try {
+        return Objects.toString(official().get(null), otherwise);
+      } catch (ReflectiveOperationException absent) {
+        return System.getProperty(property, otherwise);
+      }
+    }
+
+    void set(Object value) {
+      System.setProperty(property, value.toString());
+      try {
+        official().set(null, value);
+      } catch (ReflectiveOperationException absent) {
+        log.trace("No official client reads {}", property, absent);
+      }
+    }
+
+    private Field official() throws ReflectiveOperationException {
+      return Class.forName(OFFICIAL).getField(field);
+    }
+  }
+
+  private SystemTls() {}
+
+  /** Whether all connections of the process are to be encrypted. */
+  public static boolean isEnabled() {
+    return Setting.ENABLED.isOn();
+  }
+
+  /** From now on the process trusts the certificates in this PEM file, and no others. */
+  public static void trustOnly(Path file) {
+    Setting.TRUSTED.set(file.toString());
+    Setting.CHECKS.set(true);
+    Setting.TEST_MODE.set(false);
+  }
+
+  /** True if the process has a file of trusted certificates, and heeds it. */
+  public static boolean hasTruststore() {
+    return !trustsEverybody() && !Setting.TRUSTED.text().isBlank();
+  }
+
+  /** True if no certificate is refused, which is so unless the process says otherwise. */
+  public static boolean trustsEverybody() {
+    return Setting.TEST_MODE.isOn() || !Setting.CHECKS.isOn();
+  }
+
+  /** Who judges certificates; without a file it is the JDK. */
+  public static X509TrustManager trust() throws IOException, GeneralSecurityException {
+    KeyStore trusted = null;
+    if (hasTruststore()) {
+      trusted = emptyStore();
+      for (Certificate one : certificates(Setting.TRUSTED)) {
+        trusted.setCertificateEntry("trusted-" + trusted.size(), one);
+      }
+    }
+    TrustManagerFactory factory =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init(trusted);
+    return Arrays.stream(factory.getTrustManagers())
+        .filter(X509TrustManager.class::isInstance)
+        .map(X509TrustManager.class::cast)
+        .findFirst()
+        .orElseThrow(() -> new GeneralSecurityException("this JDK knows no certificates"));
+  }
+
+  /**
+   * For connections.
+   *
+   * @throws IllegalStateException if a file cannot be read
+   */
+  public static SSLContext context() {
+    if (trustsEverybody()) {
+      log.warn(
+          "Connections are encrypted, but any server is trusted. Set the system properties"
+              + " tls.test.mode.enable=false, tls.client.authServer=true and tls.client.trustCertPath");
+    }
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(
+          keys(), new TrustManager[] {new AnyName(trustsEverybody() ? null : trust())}, null);
+      return context;
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException(
+          "the files in the system properties tls.client.* cannot be used: " + e, e);
+    }
+  }
+
+  private static KeyManager[] keys() throws IOException, GeneralSecurityException {
+    if (Setting.TEST_MODE.isOn() || Setting.CERTIFICATE.text().isBlank()) {
+      return new KeyManager[0];
+    }
+    Certificate[] chain = certificates(Setting.CERTIFICATE);
+    KeyStore own = emptyStore();
+    char[] none = {};
+    own.setKeyEntry("own", key(chain[0].getPublicKey().getAlgorithm()), none, chain);
+    KeyManagerFactory factory =
+        KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    factory.init(own, none);
+    return factory.getKeyManagers();
+  }
+
+  private static PrivateKey key(String algorithm) throws IOException, GeneralSecurityException {
+    String file = Setting.KEY_FILE.text();
+    Matcher pem =
+        KEY.matcher(file.isBlank() ? "" : new String(Files.readAllBytes(Path.of(file)), UTF_8));
+    if (!pem.find()) {
+      throw new InvalidKeySpecException(
+          "tls.client.keyPath names no PKCS #8 key in PEM; convert it with openssl pkcs8 -topk8");
+    }
+    byte[] bytes = Base64.getMimeDecoder().decode(pem.group(2));
+    return KeyFactory.getInstance(algorithm)
+        .generatePrivate(pem.group(1) == null ? new PKCS8EncodedKeySpec(bytes) : decrypted(bytes));
+  }
+
+  private static PKCS8EncodedKeySpec decrypted(byte[] bytes)
+      throws IOException, GeneralSecurityException {
+    EncryptedPrivateKeyInfo key = new EncryptedPrivateKeyInfo(bytes);
+    // Older JDKs name only the family; its parameters then print as the member's name.
+    String name =
+        key.getAlgName().equals("PBES2") ? key.getAlgParameters().toString() : key.getAlgName();
+    Cipher cipher = Cipher.getInstance(name);
+    cipher.init(
+        Cipher.DECRYPT_MODE,
+        SecretKeyFactory.getInstance(name)
+            .generateSecret(new PBEKeySpec(Setting.PASSWORD.text().toCharArray())),
+        key.getAlgParameters());
+    return key.getKeySpec(cipher);
+  }
+
+  private static Certificate[] certificates(Setting file) throws IOException, CertificateException {
+    try (InputStream content = Files.newInputStream(Path.of(file.text()))) {
+      Certificate[] all =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(content)
+              .toArray(new Certificate[0]);
+      if (all.length == 0) {
+        throw new CertificateException(file.property + " names a file without certificates");
+      }
+      return all;
+    }
+  }
+
+  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    return store;
+  }
+
+  /** Judges a server's certificate without its connection, and so without its host's name. */
+  private static final class AnyName extends X509ExtendedTrustManager {
+    private final @Nullable X509TrustManager judge;
+
+    AnyName(@Nullable X509TrustManager judge) {
+      this.judge = judge;
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String kind)
+        throws CertificateException {
+      if (judge != null) {
+        judge.checkServerTrusted(chain, kind);
+      }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket)
+        throws CertificateException {
+      checkServerTrusted(chain, kind);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String kind, SSLEngine engine)
+        throws CertificateException {
+      checkServerTrusted(chain, kind);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String kind)
+        throws CertificateException {
+      throw new CertificateException("a client has no clients");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String kind, Socket socket)
+        throws CertificateException {
+      checkClientTrusted(chain, kind);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String kind, SSLEngine engine)
+        throws CertificateException {
+      checkClientTrusted(chain, kind);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return judge == null ? new X509Certificate[0] : judge.getAcceptedIssuers();
+    }
+  }
+}
