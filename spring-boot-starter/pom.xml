@@ -18,7 +18,6 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <netty.version>4.1.130.Final</netty.version>
     <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
   </properties>
 
@@ -47,11 +46,6 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-jackson</artifactId>
-    </dependency>
-    <dependency>
-      <!-- The official client's. -->
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -37,69 +37,15 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-client</artifactId>
+      <artifactId>escrowmq-light</artifactId>
       <version>${project.version}</version>
-      <!-- What the official client shares with servers and never loads: 70 MB of an application. -->
-      <exclusions>
-        <exclusion>
-          <groupId>org.apache.rocketmq</groupId>
-          <artifactId>rocketmq-rocksdb</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.alibaba</groupId>
-          <artifactId>fastjson</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.grpc</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-all</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.opentelemetry</groupId>
-          <artifactId>opentelemetry-exporter-otlp</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.opentelemetry</groupId>
-          <artifactId>opentelemetry-exporter-prometheus</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.opentelemetry</groupId>
-          <artifactId>opentelemetry-exporter-logging</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.opentelemetry</groupId>
-          <artifactId>opentelemetry-exporter-logging-otlp</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.awaitility</groupId>
-          <artifactId>awaitility</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.reflections</groupId>
-          <artifactId>reflections</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.squareup.okio</groupId>
-          <artifactId>okio-jvm</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.apache.tomcat</groupId>
-          <artifactId>annotations-api</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
+    <!-- For applications that bring it: listeners may take its messages, and it logs where they do. -->
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler-proxy</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-      <scope>runtime</scope>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-client</artifactId>
+      <version>${rocketmq-client-5x.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>

@@ -18,7 +18,6 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <netty.version>4.1.130.Final</netty.version>
   </properties>
 
   <dependencyManagement>

@@ -17,7 +17,6 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <netty.version>4.1.130.Final</netty.version>
     <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
     <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
   </properties>
@@ -125,9 +124,6 @@
         <configuration>
           <systemPropertyVariables>
             <escrowmq.server.jar>${project.basedir}/../../mq-server/target/mq-server.jar</escrowmq.server.jar>
-            <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
-            <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
-            <rocketmq.client.localOffsetStoreDir>${project.build.directory}/client-offsets</rocketmq.client.localOffsetStoreDir>
           </systemPropertyVariables>
         </configuration>
       </plugin>

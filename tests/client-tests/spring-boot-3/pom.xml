@@ -17,7 +17,6 @@
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
     <junit.version>${junit-5.version}</junit.version>
-    <netty.version>4.1.130.Final</netty.version>
     <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
     <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
   </properties>
@@ -121,8 +120,6 @@
         <configuration>
           <systemPropertyVariables>
             <escrowmq.server.jar>${project.basedir}/../../../mq-server/target/mq-server.jar</escrowmq.server.jar>
-            <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
-            <rocketmq.client.localOffsetStoreDir>${project.build.directory}/client-offsets</rocketmq.client.localOffsetStoreDir>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -34,6 +34,13 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- These applications bring the official client; those of spring-boot-3 and of the samples have none. -->
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-client</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-spring-boot-starter</artifactId>

@@ -14,14 +14,13 @@ record AfterCommitPath(PlainSender plain) implements CommitPath {
     return new Held() {
       @Override
       public void committed() {
-        for (MessageDraft message : messages) {
-          try {
-            plain.send(message);
-          } catch (SendFailedException e) {
-            log.error(
-                "{} is lost: its transaction committed, and it could not be sent", message, e);
-          }
-        }
+        plain.sendLate(
+            messages,
+            (message, why) ->
+                log.error(
+                    "{} is lost: its transaction committed, and it could not be sent",
+                    message,
+                    why));
       }
 
       @Override

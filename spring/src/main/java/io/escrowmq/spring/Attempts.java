@@ -1,10 +1,12 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.DelayLevels;
+import io.escrowmq.light.internal.Properties;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import org.apache.rocketmq.common.message.MessageConst;
-import org.apache.rocketmq.common.message.MessageExt;
+import java.util.Optional;
 
 /**
  * How often a message is delivered on which a listener fails.
@@ -22,24 +24,11 @@ record Attempts(
 
   static final int ENDLESS = Integer.MAX_VALUE;
 
-  private static final long FIRST_ORDERED_PAUSE_MS = 1_000;
-
-  /** The official client waits no longer before it delivers a message in order again. */
+  /** All later messages of the queue wait as well. */
   static final Duration LONGEST_ORDERED_PAUSE = Duration.ofSeconds(30);
 
   /** A pause of a message without order is at least as long. */
   static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
-
-  /** To the server this is no pause of this client's, but one that grows with each delivery. */
-  private static final int USUAL = 0;
-
-  /** What every server has by number. Other pauses are told in milliseconds. */
-  private static final List<Integer> SECONDS_BY_LEVEL =
-      List.of(
-          1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200);
-
-  /** The usual pauses begin with that of 10 s. */
-  private static final int FIRST_USUAL = 2;
 
   /** The attempts after which the server made a copy: {@code number:time}, with blanks between. */
   private static final String HISTORY = "EMQ_FAILED_ATTEMPTS";
@@ -50,31 +39,29 @@ record Attempts(
 
   /** With the usual pauses, which the server would choose by the count of both listeners. */
   static Attempts forDeadLetters(int most) {
-    List<Duration> usual =
-        SECONDS_BY_LEVEL.stream().skip(FIRST_USUAL).map(Duration::ofSeconds).toList();
-    return new Attempts(most, usual, List.of(), true);
+    return new Attempts(most, DelayLevels.usualPauses(), List.of(), true);
   }
 
-  /** After so many further deliveries the server gives a message up by itself. */
-  int mostRepeats() {
-    return most == ENDLESS || ofDeadLetters ? ENDLESS : most - 1;
+  /** At this delivery a failure makes a dead letter, as the server counts deliveries. */
+  int limit() {
+    return ofDeadLetters ? ENDLESS : most;
   }
 
   /** Which attempt of this listener a delivery is; the first one is 1. */
-  int number(MessageExt message) {
-    return 1 + (ofDeadLetters ? failuresSinceDeath(message) : message.getReconsumeTimes());
+  int number(Received message) {
+    int stored = Wire.stored(message).earlierAttempts();
+    return message.attempt() - (ofDeadLetters ? stored - failuresSinceDeath(message, stored) : 0);
   }
 
   /**
    * The attempt at which a message died is missing in its history: those behind the gap came later.
    * If a server keeps no history, all attempts count, so that they end.
    */
-  private static int failuresSinceDeath(MessageExt letter) {
-    if (!letter.getTopic().equals(letter.getProperty(MessageConst.PROPERTY_RETRY_TOPIC))) {
+  private static int failuresSinceDeath(Received letter, int all) {
+    if (!letter.topic().equals(letter.property(Properties.RETRY_TOPIC).orElse(""))) {
       return 0;
     }
-    String history = " " + Objects.requireNonNullElse(letter.getProperty(HISTORY), "");
-    int all = letter.getReconsumeTimes();
+    String history = " " + letter.property(HISTORY).orElse("");
     int since = 0;
     while (history.contains(" " + (all - since) + ":")) {
       since++;
@@ -93,26 +80,13 @@ record Attempts(
         .noneMatch(cause -> notRetried.stream().anyMatch(type -> type.isInstance(cause)));
   }
 
-  /** When the message is to come again, as the server is told that. */
-  int delayLevel(int attempt) {
+  /** When the message is to come again; empty for the usual pauses. */
+  Optional<Duration> pauseAfter(int attempt, boolean ordered) {
     if (pauses.isEmpty()) {
-      return USUAL;
+      return Optional.empty();
     }
-    Duration pause = pause(attempt);
-    int level = SECONDS_BY_LEVEL.indexOf((int) pause.toSeconds()) + 1;
-    boolean exact = level > 0 && pause.toMillis() == pause.toSeconds() * 1_000;
-    return exact ? level : (int) Math.min(pause.toMillis(), Integer.MAX_VALUE);
-  }
-
-  /** How long all later messages wait as well: short at first, 1 s, 2 s, 4 s, ... 30 s. */
-  long orderedPauseMs(int attempt) {
-    long most = LONGEST_ORDERED_PAUSE.toMillis();
-    return pauses.isEmpty()
-        ? Math.min(FIRST_ORDERED_PAUSE_MS << Math.min(attempt - 1, 10), most)
-        : Math.min(pause(attempt).toMillis(), most);
-  }
-
-  private Duration pause(int attempt) {
-    return pauses.get(Math.min(attempt, pauses.size()) - 1);
+    Duration pause = pauses.get(Math.min(attempt, pauses.size()) - 1);
+    return Optional.of(
+        ordered && pause.compareTo(LONGEST_ORDERED_PAUSE) > 0 ? LONGEST_ORDERED_PAUSE : pause);
   }
 }

@@ -67,13 +67,6 @@ final class ChosenPath implements CommitPath {
     }
   }
 
-  @Override
-  public synchronized void close() {
-    if (path != null) {
-      path.close();
-    }
-  }
-
   private synchronized CommitPath chosen() throws SQLException {
     if (path == null) {
       path = choice.make();

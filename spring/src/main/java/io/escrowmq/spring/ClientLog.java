@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * Where the official client writes its log. Left alone it takes files under the user's home: it
- * brings a logging library of its own, which reads its configuration once.
+ * Where the official client writes its log, if the application has one. Left alone it takes files
+ * under the user's home: it brings a logging library of its own, which reads its configuration
+ * once.
  */
 public final class ClientLog {
 

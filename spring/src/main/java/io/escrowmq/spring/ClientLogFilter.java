@@ -22,11 +22,6 @@ public final class ClientLogFilter extends TurboFilter {
   private static final String PARENT = "org.apache.rocketmq.";
   private static final Object[] NONE = {};
 
-  /**
-   * Asks twice a second until there is a server and a topic, which {@link EscrowListeners} tell.
-   */
-  private static final String PATIENT_THREAD = "escrowmq-topics";
-
   private static final Set<String> ABSENT_TOPIC =
       Set.of(
           "get Topic [{}] RouteInfoFromNameServer is not exist value",
@@ -43,10 +38,7 @@ public final class ClientLogFilter extends TurboFilter {
     // Some of its loggers are not called after classes: RocketmqRemoting.
     String name = logger.getName();
     org.slf4j.Logger own = LoggerFactory.getLogger(name.contains(".") ? name : PARENT + name);
-    org.slf4j.event.Level same =
-        Thread.currentThread().getName().equals(PATIENT_THREAD)
-            ? org.slf4j.event.Level.DEBUG
-            : org.slf4j.event.Level.valueOf(level.toString());
+    org.slf4j.event.Level same = org.slf4j.event.Level.valueOf(level.toString());
     if (text == null) {
       // Only the question whether something would be logged.
       return own.isEnabledForLevel(same) ? FilterReply.ACCEPT : FilterReply.DENY;
@@ -78,10 +70,7 @@ public final class ClientLogFilter extends TurboFilter {
     return failure == null && isLast ? (Throwable) values[values.length - 1] : failure;
   }
 
-  /**
-   * Usual before the first message, and for dead letters until there is one; the listener itself
-   * says once that it waits. Who sends to such a topic gets an exception.
-   */
+  /** Usual before the first message. Who sends to such a topic gets an exception. */
   private static boolean saysThatATopicIsAbsent(String text, @Nullable Throwable failure) {
     return ABSENT_TOPIC.contains(text)
         || (failure instanceof MQClientException refusal

@@ -3,7 +3,7 @@ package io.escrowmq.spring;
 import java.util.List;
 
 /** How messages become a part of a transaction. */
-interface CommitPath extends AutoCloseable {
+interface CommitPath {
 
   /**
    * Called within the transaction, right before it commits.
@@ -32,9 +32,6 @@ interface CommitPath extends AutoCloseable {
 
   /** Connects ahead of the first message. If that fails, the first message does it. */
   default void connect() {}
-
-  @Override
-  default void close() {}
 
   /** Messages that wait for the outcome. Neither method throws. */
   interface Held {

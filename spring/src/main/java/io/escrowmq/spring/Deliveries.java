@@ -1,10 +1,12 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Verdict;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
-import org.apache.rocketmq.client.utils.MessageUtil;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,55 +30,35 @@ record Deliveries(
    * What is around a listener.
    *
    * @param observations hear of each delivery
-   * @param template sends answers
+   * @param template converts answers
    * @param interceptors stand around each call, the first one outside
    * @param errors decides what becomes of messages on which the method fails
    */
   record Surroundings(
       MessageObservations observations,
       Supplier<EscrowTemplate> template,
-      List<ListenerInterceptor> interceptors,
-      ListenerErrorHandler errors) {}
+      List<ReceiveInterceptor> interceptors,
+      ReceiveErrorHandler errors) {}
 
-  /**
-   * A message that is not done, and what is to become of it.
-   *
-   * @param attempt the delivery that failed; the first one is 1
-   */
-  record Undone(MessageExt message, int attempt, NextStep step) {}
-
-  /** Works on messages; returns those that are not done. */
-  List<Undone> work(List<MessageExt> messages) {
-    try {
-      call(messages);
-      return List.of();
-    } catch (Exception e) { // whatever the application throws
-      if (messages.size() == 1) {
-        return failed(messages.get(0), e);
-      }
-      log.warn(
-          "{} failed on {} messages at once, and gets them one by one", method, messages.size(), e);
-      return messages.stream().flatMap(one -> work(List.of(one)).stream()).toList();
-    }
-  }
-
-  private void call(List<MessageExt> messages) throws Exception {
-    MessageExt first = messages.get(0);
+  /** Works on messages; passes on what the application throws. */
+  void call(List<Received> received) throws Exception {
+    List<IncomingMessage> messages = received.stream().map(IncomingMessage::new).toList();
+    IncomingMessage first = messages.get(0);
     Object answer =
         surroundings
             .observations()
             .receiving(first, subscription.group(), () -> around(messages, 0));
-    if (answer != null && messages.size() == 1 && MessageUtil.getReplyToClient(first) != null) {
-      reply(first, answer);
+    if (answer != null && messages.size() == 1 && first.received().isRequest()) {
+      reply(first.received(), answer);
     }
   }
 
-  private @Nullable Object around(List<MessageExt> messages, int next) throws Exception {
+  private @Nullable Object around(List<IncomingMessage> messages, int next) throws Exception {
     if (next < surroundings.interceptors().size()) {
       return surroundings
           .interceptors()
           .get(next)
-          .around(subscription.group(), messages, () -> around(messages, next + 1));
+          .intercept(subscription.group(), messages, () -> around(messages, next + 1));
     }
     return database.isPresent()
         ? database.get().call(method, subscription.group(), messages)
@@ -84,33 +66,42 @@ record Deliveries(
   }
 
   /** What the method did is done, so that a lost answer must not have it done again. */
-  private void reply(MessageExt message, Object answer) {
+  private void reply(Received message, Object answer) {
     try {
-      surroundings.template().get().reply(message, answer);
+      Answers.reply(message, surroundings.template().get().converted(answer));
     } catch (SendFailedException | MessageConversionException e) {
       log.warn("{} has an answer that does not reach who asked", method, e);
     }
   }
 
-  private List<Undone> failed(MessageExt message, Exception failure) {
+  /** What becomes of a message on which {@link #call} has failed. */
+  Verdict failed(Received message, Throwable thrown) {
+    Exception failure = thrown instanceof Exception known ? known : new ExecutionException(thrown);
     Attempts attempts = subscription.attempts();
     int attempt = attempts.number(message);
     NextStep wanted = decide(message, attempt, failure);
-    NextStep step =
-        Answers.tellsFailure(surroundings.template(), message, failure) ? NextStep.DONE : wanted;
+    NextStep step = Answers.tellsFailure(message, failure) ? NextStep.DONE : wanted;
     log.warn(
         "{} failed on message {} of topic {}{}, attempt {}: {}",
         method,
-        message.getMsgId(),
-        message.getTopic(),
-        message.getKeys() == null ? "" : " with the keys " + message.getKeys(),
+        message.id(),
+        message.topic(),
+        message.keys().isEmpty() ? "" : " with the keys " + String.join(" ", message.keys()),
         attempts.describe(attempt),
         subscription.manner().broadcast() ? "NOT DELIVERED AGAIN" : step,
         failure);
-    return step == NextStep.DONE ? List.of() : List.of(new Undone(message, attempt, step));
+    return switch (step) {
+      case DONE -> Verdict.done();
+      case DEAD_LETTER -> Verdict.deadLetter();
+      case RETRY ->
+          attempts
+              .pauseAfter(attempt, subscription.manner().ordered())
+              .map(Verdict::retryAfter)
+              .orElseGet(Verdict::retry);
+    };
   }
 
-  private NextStep decide(MessageExt message, int attempt, Exception failure) {
+  private NextStep decide(Received message, int attempt, Exception failure) {
     if (subscription.manner().broadcast()) {
       return NextStep.DONE;
     }
@@ -121,9 +112,13 @@ record Deliveries(
       NextStep wanted =
           surroundings
               .errors()
-              .failed(new FailedDelivery(subscription.group(), message, attempt, failure, usual));
-      return wanted == NextStep.RETRY && last ? NextStep.DEAD_LETTER : wanted;
-    } catch (RuntimeException e) {
+              .handle(
+                  new ReceiveError(
+                      subscription.group(), new IncomingMessage(message), attempt, failure, usual));
+      return Objects.requireNonNull(wanted, "the next step is null") == NextStep.RETRY && last
+          ? NextStep.DEAD_LETTER
+          : wanted;
+    } catch (RuntimeException | LinkageError e) {
       log.error("The error handler of {} failed itself", method, e);
       return usual;
     }

@@ -9,10 +9,10 @@ import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * A method that receives messages. Its first parameter is the payload: {@code byte[]}, {@code
- * String}, or what the application's JSON mapper reads. Others may be {@code @Header} and what else
- * {@code org.springframework.messaging} knows. If the method throws, the message is delivered
- * again, later each time, and ends as a dead letter ({@link EscrowDeadLetters}). What it returns
- * answers {@link OutgoingMessage#request}.
+ * String}, or what the application's JSON mapper reads. Others may be an {@link IncomingMessage},
+ * {@code @Header} and what else {@code org.springframework.messaging} knows. If the method throws,
+ * the message is delivered again, later each time, and ends as a dead letter ({@link
+ * EscrowDeadLetters}). What it returns answers {@link OutgoingMessage#request}.
  *
  * <p>In an application with a database the method runs in a transaction, and what it does there
  * happens once, however often the message is delivered.
@@ -96,7 +96,7 @@ public @interface EscrowListener {
 
   /**
    * Name of the bean that decides what becomes of a message on which the method failed. Default:
-   * the only {@link ListenerErrorHandler} that there is, if any.
+   * the only {@link ReceiveErrorHandler} that there is, if any.
    */
   String errorHandler() default "";
 

@@ -3,17 +3,16 @@ package io.escrowmq.spring;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
 
   private static final Logger log = LoggerFactory.getLogger(EscrowListeners.class);
 
-  private static final long LOOK_FOR_TOPICS_MS = 500;
+  private static final Duration START_PATIENCE = Duration.ofSeconds(5);
 
   private static final List<Class<? extends Annotation>> ANNOTATIONS =
       List.of(EscrowListener.class, EscrowDeadLetters.class);
@@ -60,7 +59,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
 
   private ListenerDefaults defaults = ListenerDefaults.NONE;
   private @Nullable ConfigurableBeanFactory beans;
-  private @Nullable ScheduledExecutorService topics;
+
+  /** Only if the application's outbox has none for these servers. */
+  private @Nullable SharedClient ownClient;
 
   /** Asks for nothing before the first listener starts. */
   public EscrowListeners(
@@ -152,22 +153,30 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     // What is wrong with one of them is said before any waits for a server.
     running.putAll(containers());
     databaseTrouble().ifPresent(log::error);
-    // One is enough to find out that no server answers: the application starts all the same.
-    for (ListenerContainer container : running.values()) {
-      if (!container.starts()) {
-        break;
+    try {
+      running.values().forEach(ListenerContainer::start);
+      // One is enough to find out that no server answers: the application starts all the same.
+      for (ListenerContainer container : running.values()) {
+        if (!container.awaitStart(START_PATIENCE)) {
+          break;
+        }
       }
+    } catch (RuntimeException e) {
+      stop();
+      throw e;
     }
-    if (!running.isEmpty()) {
-      topics = Executors.newSingleThreadScheduledExecutor(EscrowListeners::daemon);
-      List<ListenerContainer> all = List.copyOf(running.values());
-      Future<?> unused =
-          topics.scheduleWithFixedDelay(
-              () -> all.forEach(ListenerContainer::settle),
-              0,
-              LOOK_FOR_TOPICS_MS,
-              TimeUnit.MILLISECONDS);
+  }
+
+  /** Sends and listeners share their connections and threads. */
+  private SharedClient client(BeanFactory factory) {
+    ServerAddress servers = address.getObject();
+    Outbox outbox = factory.getBeanProvider(Outbox.class).getIfUnique();
+    SharedClient shared = outbox == null ? null : outbox.client();
+    if (shared != null && shared.address().equals(servers)) {
+      return shared;
     }
+    ownClient = new SharedClient(servers, Outboxes.UNNAMED);
+    return ownClient;
   }
 
   private Map<String, ListenerContainer> containers() {
@@ -175,10 +184,12 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     if (found.isEmpty()) {
       return all;
     }
+    ConfigurableBeanFactory application =
+        Objects.requireNonNull(beans, "a listener without a bean factory");
     ListenerFactory factory =
         new ListenerFactory(
-            Objects.requireNonNull(beans, "a listener without a bean factory"),
-            address,
+            application,
+            client(application),
             methods.get(),
             database,
             new MessageObservations(registry.get()),
@@ -201,20 +212,21 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     return all;
   }
 
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "escrowmq-topics");
-    thread.setDaemon(true);
-    return thread;
-  }
-
+  /** Waits without the lock: a listener that finishes its last message may pause another one. */
   @Override
-  public synchronized void stop() {
-    if (topics != null) {
-      topics.shutdownNow();
-      topics = null;
+  public void stop() {
+    List<CompletableFuture<?>> ends = new ArrayList<>();
+    synchronized (this) {
+      running.values().forEach(container -> ends.add(container.stop()));
     }
-    running.values().forEach(ListenerContainer::stop);
-    running.clear();
+    ends.forEach(CompletableFuture::join);
+    synchronized (this) {
+      running.clear();
+      if (ownClient != null) {
+        ownClient.close();
+        ownClient = null;
+      }
+    }
   }
 
   /** All listeners, as they are at the moment. */

@@ -3,10 +3,8 @@ package io.escrowmq.spring;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Type;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
 import org.springframework.messaging.converter.MessageConversionException;
@@ -124,10 +122,11 @@ public class EscrowTemplate {
   }
 
   private GenericMessage<byte[]> answerTo(MessageDraft question, Duration patience) {
-    org.apache.rocketmq.common.message.Message answer =
-        observations.sending(
-            question, outbox.group(), observed -> outbox.request(observed, patience));
-    return new GenericMessage<>(answer.getBody(), new HashMap<>(answer.getProperties()));
+    IncomingMessage answer =
+        new IncomingMessage(
+            observations.sending(
+                question, outbox.group(), observed -> outbox.request(observed, patience)));
+    return new GenericMessage<>(answer.body(), answer.properties());
   }
 
   private static Object required(@Nullable Object payload, Type wanted) {
@@ -149,16 +148,6 @@ public class EscrowTemplate {
             ? smart.fromMessage(message, type, wanted)
             : converter.fromMessage(message, type),
         wanted.getGenericParameterType());
-  }
-
-  /** Answers a message that somebody waits for. */
-  void reply(MessageExt request, Object payload) {
-    outbox.reply(request, converted(payload));
-  }
-
-  /** Tells who waits for an answer that there is none; false if he does not confirm it. */
-  boolean tellFailure(MessageExt request, Exception why) {
-    return outbox.tellFailure(request, why);
   }
 
   SentPayload converted(Object payload) {

@@ -2,30 +2,19 @@ package io.escrowmq.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Properties;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
-import org.apache.rocketmq.client.exception.MQBrokerException;
-import org.apache.rocketmq.client.exception.MQClientException;
-import org.apache.rocketmq.client.impl.factory.MQClientInstance;
-import org.apache.rocketmq.client.producer.DefaultMQProducer;
-import org.apache.rocketmq.client.producer.RequestFutureHolder;
-import org.apache.rocketmq.client.producer.RequestResponseFuture;
-import org.apache.rocketmq.client.utils.MessageUtil;
-import org.apache.rocketmq.common.MixAll;
-import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageConst;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.common.utils.CorrelationIdUtil;
-import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /**
  * Failures of listeners on their way to who asked. They travel as answers do, and such may get lost
  * without a word. So the asker confirms a notice, by an answer of his own, before he believes it.
- *
- * @param client of whoever tells or was told
  */
-record FailureNotices(DefaultMQProducer client) {
+final class FailureNotices {
 
   /** Of a question: its asker understands notices. */
   private static final String WELCOME = "ESCROW_FAILURES";
@@ -39,59 +28,41 @@ record FailureNotices(DefaultMQProducer client) {
   /** Of a notice: by what that client knows it. */
   private static final String CONFIRM_ID = "ESCROW_CONFIRM_ID";
 
-  private static final long CONFIRMING_MS = 3_000;
-
   /** Longer than the asker tries. */
-  private static final long WAITING_MS = 5_000;
+  private static final Duration WAITING = Duration.ofSeconds(10);
 
   private static final long CLOCKS_DIFFER_MS = 60_000;
 
+  private FailureNotices() {}
+
   /** Has the question say that notices are understood. */
-  static void welcome(Message question) {
-    question.putUserProperty(WELCOME, "welcome");
+  static Outgoing welcome(Outgoing question) {
+    return question.property(WELCOME, "welcome");
   }
 
   /** Whether somebody who understands a notice may still wait for an answer. */
-  static boolean areWelcome(MessageExt question) {
-    String patience = question.getProperty(MessageConst.PROPERTY_MESSAGE_TTL);
-    return question.getProperty(WELCOME) != null
-        && MessageUtil.getReplyToClient(question) != null
-        && patience != null
+  static boolean areWelcome(Received question, Instant now) {
+    String patience = question.property(Properties.PATIENCE).orElse("");
+    return question.property(WELCOME).isPresent()
+        && question.isRequest()
         && patience.matches("\\d{1,15}")
-        && Instant.now().toEpochMilli()
-            < question.getBornTimestamp() + Long.parseLong(patience) + CLOCKS_DIFFER_MS;
+        && now.isBefore(question.sentAt().plusMillis(Long.parseLong(patience) + CLOCKS_DIFFER_MS));
   }
 
   /**
    * Tells who asked.
    *
    * @return whether he confirmed it
+   * @throws ClientException if the broker does not pass it on
    */
-  boolean tell(MessageExt question, Exception why)
-      throws MQClientException, RemotingException, MQBrokerException, InterruptedException {
+  static boolean tell(Received question, Exception why) {
     String type = why.getClass().getName();
     String text = why.getMessage();
-    Message notice =
-        MessageUtil.createReplyMessage(
-            question, (text == null || text.isEmpty() ? type : text).getBytes(UTF_8));
-    MQClientInstance connections = client.getDefaultMQProducerImpl().getMqClientFactory();
-    String id = CorrelationIdUtil.createCorrelationId();
-    notice.putUserProperty(FAILURE, type);
-    notice.putUserProperty(CONFIRM_TO, connections.getClientId());
-    notice.putUserProperty(CONFIRM_ID, id);
-    // Whoever only answers is not known yet to the broker that is to pass on the confirmation.
-    connections.updateTopicRouteInfoFromNameServer(notice.getTopic());
-    connections.sendHeartbeatToAllBrokerWithLock();
-    Map<String, RequestResponseFuture> expected =
-        RequestFutureHolder.getInstance().getRequestFutureTable();
-    RequestResponseFuture confirmation = new RequestResponseFuture(id, WAITING_MS, null);
-    expected.put(id, confirmation);
-    try {
-      client.send(notice);
-      return confirmation.waitResponseMessage(WAITING_MS) != null;
-    } finally {
-      expected.remove(id);
-    }
+    Outgoing notice =
+        Wire.replyTo(question, (text == null || text.isEmpty() ? type : text).getBytes(UTF_8))
+            .property(FAILURE, type)
+            .property(CONFIRM_TO, Wire.receiver(question));
+    return Wire.exchange(question, id -> notice.property(CONFIRM_ID, id), WAITING);
   }
 
   /**
@@ -100,37 +71,28 @@ record FailureNotices(DefaultMQProducer client) {
    * @throws ListenerFailedException if it is one, and the listener's side knows that it came
    * @throws SendFailedException if it is one, and that side may not know
    */
-  void check(Message answer) throws InterruptedException {
-    String type = answer.getProperty(FAILURE);
+  static void check(Received answer) {
+    String type = answer.property(FAILURE).orElse(null);
     if (type == null) {
       return;
     }
-    String failure = type + ": " + new String(answer.getBody(), UTF_8);
+    String failure = type + ": " + answer.text();
+    String unconfirmed =
+        "The listener failed, and may try again, because it could not be told that this is known here (%s): %s";
     try {
-      confirm(answer);
-    } catch (MQClientException | RemotingException | MQBrokerException e) {
-      throw new SendFailedException(
-          "The listener failed, and may try again, because it could not be told that this is known"
-              + " here ("
-              + e.getMessage()
-              + "): "
-              + failure,
-          e);
+      if (!Wire.reply(answer, confirmationOf(answer))) {
+        throw new SendFailedException(unconfirmed.formatted("it is not connected", failure));
+      }
+    } catch (ClientException e) {
+      throw new SendFailedException(unconfirmed.formatted(e.getMessage(), failure), e);
     }
     throw new ListenerFailedException(type, failure);
   }
 
-  private void confirm(Message notice)
-      throws MQClientException, RemotingException, MQBrokerException, InterruptedException {
-    Message confirmation = new Message(notice.getTopic(), new byte[] {1});
-    MessageAccessor.putProperty(
-        confirmation, MessageConst.PROPERTY_MESSAGE_TYPE, MixAll.REPLY_MESSAGE_FLAG);
-    MessageAccessor.putProperty(
-        confirmation, MessageConst.PROPERTY_CORRELATION_ID, notice.getProperty(CONFIRM_ID));
-    MessageAccessor.putProperty(
-        confirmation,
-        MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT,
-        notice.getProperty(CONFIRM_TO));
-    client.send(confirmation, CONFIRMING_MS);
+  private static Outgoing confirmationOf(Received notice) {
+    Outgoing reply =
+        Wire.with(Outgoing.to(notice.topic(), new byte[] {1}), Properties.TYPE, "reply");
+    reply = Wire.with(reply, Properties.CORRELATION, notice.property(CONFIRM_ID).orElse(""));
+    return Wire.with(reply, Properties.REPLY_TO, notice.property(CONFIRM_TO).orElse(""));
   }
 }

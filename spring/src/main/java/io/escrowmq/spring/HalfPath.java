@@ -1,17 +1,18 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.client.EscrowException;
-import io.escrowmq.client.EscrowTransaction;
-import io.escrowmq.client.EscrowTransactions;
-import io.escrowmq.client.LocalOutcome;
 import io.escrowmq.journal.Journal;
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Outcome;
+import io.escrowmq.light.Transaction;
+import io.escrowmq.light.Transactions;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.apache.rocketmq.client.exception.MQClientException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,27 +32,26 @@ final class HalfPath implements CommitPath {
 
   private static final char KEY_SEPARATOR = '.';
 
-  private final ServerAddress address;
+  private final SharedClient client;
   private final String group;
   private final BusinessDatabase database;
   private final Journal journal = Journal.create();
   private final String journalName;
   private final Duration patience;
   private final Decisions decisions;
-  private @Nullable EscrowTransactions transactions;
-  private boolean closed;
+  private @Nullable Transactions transactions;
 
   /**
    * Connects when the first transaction has a message.
    *
    * @throws SQLException if the journal does not tell its name
    */
-  HalfPath(ServerAddress address, OutboxSettings settings, BusinessDatabase database)
+  HalfPath(SharedClient client, OutboxSettings settings, BusinessDatabase database)
       throws SQLException {
-    this.address = address;
+    this.client = client;
     this.database = database;
     this.journalName = journal.name(database.source());
-    this.patience = settings.commitPatience();
+    this.patience = Collections.min(List.of(settings.commitPatience(), Duration.ofDays(1)));
     this.group = settings.group().orElseGet(() -> Outboxes.UNNAMED + "-" + journalName);
     this.decisions = new Decisions(keys -> journal.forget(database.source(), keys));
   }
@@ -63,12 +63,10 @@ final class HalfPath implements CommitPath {
     boolean complete = false;
     try {
       for (int from = 0; from < messages.size(); from += MOST_MESSAGES) {
-        String key = newKey();
         parts.add(
             hold(
                 messages.subList(from, Math.min(from + MOST_MESSAGES, messages.size())),
-                key,
-                connected().open(key)));
+                connected().begin(newKey())));
       }
       complete = true;
     } finally {
@@ -84,15 +82,15 @@ final class HalfPath implements CommitPath {
     return journalName + KEY_SEPARATOR + UUID.randomUUID().toString().replace("-", "");
   }
 
-  private Held hold(List<MessageDraft> messages, String key, EscrowTransaction transaction) {
+  private Held hold(List<MessageDraft> messages, Transaction transaction) {
     Held held = decisions.about(transaction);
     boolean complete = false;
     try {
       // First: whoever is asked about the transaction then waits for its end, however long it takes
       // to have the messages held.
       database.inTransaction(connection -> {
-        journal.committing(connection, key);
-        return key;
+        journal.committing(connection, transaction.key());
+        return transaction;
       });
       add(transaction, messages);
       complete = true;
@@ -111,14 +109,14 @@ final class HalfPath implements CommitPath {
     }
   }
 
-  private void add(EscrowTransaction transaction, List<MessageDraft> messages) {
+  private void add(Transaction transaction, List<MessageDraft> messages) {
     try {
-      transaction.sendAll(messages.stream().map(MessageDraft::official).toList());
-    } catch (EscrowException e) {
+      transaction.sendAll(messages.stream().map(MessageDraft::outgoing).toList());
+    } catch (ClientException | IllegalArgumentException e) {
       throw new SendFailedException(
           MessageDraft.several(messages)
               + " not known to be held ("
-              + address
+              + client.address()
               + "): "
               + e.getMessage(),
           e);
@@ -149,9 +147,13 @@ final class HalfPath implements CommitPath {
    */
   @Override
   public void connect() {
-    EscrowTransactions there = connected();
-    CommitPath path = messages -> hold(messages, newKey(), there.rehearsal());
-    Outbox outbox = new Outbox(new PlainSender(address, group), path);
+    Transactions there = connected();
+    CommitPath path =
+        messages -> {
+          messages.forEach(MessageDraft::outgoing);
+          return hold(List.of(), there.begin(newKey()));
+        };
+    Outbox outbox = new Outbox(new PlainSender(client), path);
     EscrowTemplate template = new EscrowTemplate(outbox, new ByteArrayMessageConverter());
     database.inVain(() -> {
       template.to("rehearsal").header("rehearsal", "true").send(new byte[0]);
@@ -159,39 +161,16 @@ final class HalfPath implements CommitPath {
     });
   }
 
-  @Override
-  public void close() {
-    decisions.close();
-    synchronized (this) {
-      closed = true;
-      if (transactions != null) {
-        transactions.close();
-        transactions = null;
-      }
-    }
-  }
-
-  private synchronized EscrowTransactions connected() {
-    if (closed) {
-      throw new IllegalStateException("the application is shutting down");
-    }
+  private synchronized Transactions connected() {
+    EscrowClient running = client.get();
     if (transactions == null) {
-      EscrowTransactions.Builder builder =
-          EscrowTransactions.builder(group, address.servers())
-              .checkListener(this::outcome)
-              .patience(patience)
-              .instanceName("transactions-" + System.identityHashCode(this));
-      if (address.tls()) {
-        builder.tls(true);
-      }
-      if (address.signer() != null) {
-        builder.rpcHook(address.signer());
-      }
       try {
-        transactions = builder.start();
-      } catch (MQClientException e) {
-        throw new SendFailedException("no connection to " + address + ": " + e.getMessage(), e);
+        transactions = running.transactions(group, this::outcome).timeout(patience);
+      } catch (IllegalArgumentException e) {
+        throw new SendFailedException(
+            "no connection to " + client.address() + ": " + e.getMessage(), e);
       }
+      decisions.keepClean(client.wire());
     }
     return transactions;
   }
@@ -200,18 +179,16 @@ final class HalfPath implements CommitPath {
    * What the journal knows. Another application may have taken the same name, and its transactions
    * are in a journal of its own: not to be found in this one says nothing about them.
    */
-  LocalOutcome outcome(String key) {
+  Outcome outcome(String key) {
     try {
       Optional<Boolean> committed =
           isOwn(key)
               ? journal.hasCommitted(database.source(), key)
               : journal.written(database.source(), key);
-      return committed
-          .map(it -> it ? LocalOutcome.COMMIT : LocalOutcome.ROLLBACK)
-          .orElse(LocalOutcome.UNKNOWN);
+      return committed.map(it -> it ? Outcome.COMMIT : Outcome.ROLLBACK).orElse(Outcome.UNKNOWN);
     } catch (SQLException e) {
       log.warn("The journal cannot tell what became of transaction {}: asked again later", key, e);
-      return LocalOutcome.UNKNOWN;
+      return Outcome.UNKNOWN;
     }
   }
 

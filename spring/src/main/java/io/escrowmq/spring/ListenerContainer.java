@@ -1,49 +1,34 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.client.ClientShutdown;
-import java.util.Objects;
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Codes;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
-import org.apache.rocketmq.client.exception.MQClientException;
-import org.apache.rocketmq.client.impl.factory.MQClientInstance;
-import org.apache.rocketmq.remoting.exception.RemotingException;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Receives messages for one listener method, unless it is paused. Begins and settles by one thread
- * at a time; the rest is thread-safe.
- */
+/** Receives messages for one listener method, unless it is paused. Thread-safe. */
 final class ListenerContainer {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerContainer.class);
 
-  /** How many looks for a topic there are between two questions why there is none. */
-  private static final int LOOKS_FOR_A_REASON = 20;
-
-  /** After so many looks for a topic the next ones are rare: it may never come. */
-  private static final int EAGER_LOOKS = 120;
-
-  private static final int LATER_LOOKS = 10;
-
-  /** So many heartbeats follow that of the start soon. */
-  private static final int FIRST_GREETINGS = 4;
-
-  private final ServerAddress address;
+  private final SharedClient client;
   private final Deliveries deliveries;
-  private volatile @Nullable Receiver receiver;
-  private volatile @Nullable String trouble;
+  private volatile io.escrowmq.light.@Nullable Subscription receiving;
   private volatile boolean wanted;
-  private volatile boolean settled;
-  private @Nullable Thread ending;
+  private volatile @Nullable String failure;
   private boolean stopped;
-  private int looks;
-  private final AtomicInteger greetings = new AtomicInteger();
 
-  ListenerContainer(ServerAddress address, Deliveries deliveries) {
-    this.address = address;
+  /** A subscription begins only when the one before it has ended, which may take 20 s. */
+  private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(true);
+
+  ListenerContainer(SharedClient client, Deliveries deliveries) {
+    this.client = client;
     this.deliveries = deliveries;
     this.wanted = deliveries.subscription().receives();
   }
@@ -54,76 +39,49 @@ final class ListenerContainer {
 
   ListenerState state() {
     return new ListenerState(
-        subscription().group(),
-        subscription().topics(),
-        toString(),
-        !wanted,
-        Objects.requireNonNullElse(trouble, ""));
+        subscription().group(), subscription().topics(), toString(), !wanted, trouble().orElse(""));
+  }
+
+  /** Begins to receive as soon as a server answers, unless it is paused; returns at once. */
+  synchronized void start() {
+    if (!stopped && wanted && receiving == null) {
+      Listening listening = subscription().listening().onFailure(deliveries::failed);
+      receiving = client.get().listen(listening, subscription().manner().batch(), deliveries::call);
+      failure = null;
+    }
   }
 
   /**
-   * Begins to receive, if a server answers.
+   * Waits until it receives, or knows why not.
    *
-   * @return false if none did; then {@link #settle} tries again
-   * @throws IllegalStateException if something else is wrong
+   * @return false if no server answers
+   * @throws SetupException if no server will ever understand it
    */
-  synchronized boolean starts() {
-    if (stopped || !wanted || receiver != null) {
+  boolean awaitStart(Duration patience) {
+    io.escrowmq.light.Subscription current = receiving;
+    if (current == null) {
       return true;
     }
-    Receiver starting = Receiver.of(address, deliveries);
-    try {
-      starting.start();
-    } catch (MQClientException e) {
+    boolean known = current.awaitStart(patience);
+    ClientException why = current.trouble().orElse(null);
+    if (why == null) {
+      return known;
+    }
+    if (Wire.code(why) == Codes.WRONG_SELECTION) {
       SetupException wrong =
           new SetupException(
-              "The listener " + this + " cannot start (" + address + "): " + e.getErrorMessage(),
+              "The listener "
+                  + this
+                  + " cannot start ("
+                  + client.address()
+                  + "): "
+                  + why.getMessage(),
               "Correct its annotation, or what it needs on the server.");
-      wrong.initCause(e);
+      wrong.initCause(why);
       throw wrong;
-    } catch (IllegalStateException e) {
-      // So the official client says that no server answered; it has shut down.
-      if (!(e.getCause() instanceof RemotingException)) {
-        throw e;
-      }
-      tell(
-          ServerCertificates.refusal(address)
-              .orElseGet(() -> "no server answers (" + address + "): " + e.getMessage()));
-      return false;
     }
-    receiver = starting;
-    greetings.set(0);
-    tell(null);
-    return true;
-  }
-
-  /** Goes on with what was not possible before. Called again and again. */
-  void settle() {
-    if (settled) {
-      greetAgain();
-    }
-    if (settled || !wanted) {
-      return;
-    }
-    try {
-      settled = starts() && findsTopics() && isAllowed();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (IllegalStateException e) {
-      tell("it cannot start: " + e.getMessage());
-    }
-  }
-
-  /**
-   * The heartbeat of a client's start can be too early to say what it wants, and then the server
-   * gives it nothing until the next one comes, half a minute later.
-   */
-  private void greetAgain() {
-    Receiver current = receiver;
-    if (current != null && greetings.get() < FIRST_GREETINGS) {
-      greetings.incrementAndGet();
-      client(current).sendHeartbeatToAllBrokerWithLock();
-    }
+    log.warn("{} receives nothing, and tries again: {}", this, explained(why));
+    return why.kind() == ClientException.Kind.REFUSED;
   }
 
   /**
@@ -133,137 +91,65 @@ final class ListenerContainer {
   synchronized void pause() {
     if (wanted) {
       wanted = false;
-      settled = false;
-      trouble = null;
       log.info("{} is paused", this);
-      Receiver current = receiver;
-      receiver = null;
-      if (current != null) {
-        Thread closing = new Thread(() -> ClientShutdown.of(current.consumer()), "escrowmq-pause");
-        closing.setDaemon(true);
-        closing.start();
-        ending = closing;
-      }
+      end();
     }
   }
 
   /** Receives again, in a moment. */
   synchronized void resume() {
-    wanted = true;
+    if (!wanted) {
+      wanted = true;
+      change(this::start);
+    }
   }
 
-  /** Takes no further messages, and waits for those that are being worked on. */
-  void stop() {
-    Receiver current;
-    Thread before;
-    synchronized (this) {
-      stopped = true;
-      current = receiver;
-      receiver = null;
-      before = ending;
-    }
+  /** Takes no further messages; what this returns ends when those that have begun are done. */
+  synchronized CompletableFuture<?> stop() {
+    stopped = true;
+    end();
+    return lastChange;
+  }
+
+  private void end() {
+    io.escrowmq.light.Subscription current = receiving;
+    receiving = null;
     if (current != null) {
-      ClientShutdown.of(current.consumer());
+      Wire.beginToClose(current);
+      change(current::close);
     }
-    if (before != null) {
-      try {
-        before.join();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
+  }
+
+  private void change(Runnable step) {
+    lastChange =
+        lastChange
+            .thenRunAsync(step, task -> Threads.start("pause", task))
+            .exceptionally(why -> {
+              log.error("{} cannot be paused or resumed", this, why);
+              failure = "it cannot start: " + why.getMessage();
+              return null;
+            });
   }
 
   /** Why no messages come; empty if they do, or if nobody has sent to the topic yet. */
   Optional<String> trouble() {
-    return Optional.ofNullable(trouble);
+    io.escrowmq.light.Subscription current = receiving;
+    return current == null
+        ? Optional.ofNullable(wanted ? failure : null)
+        : current.trouble().map(this::explained);
   }
 
-  /** Once for each change. */
-  private void tell(@Nullable String news) {
-    if (!Objects.equals(news, trouble)) {
-      if (news == null) {
-        log.info("{} receives messages of {}", this, String.join(", ", subscription().topics()));
-      } else {
-        log.warn("{} receives nothing, and tries again: {}", this, news);
-      }
-      trouble = news;
+  private String explained(ClientException why) {
+    String rest = " (" + client.address() + "): " + why.getMessage();
+    if (Causes.of(why).anyMatch(SSLException.class::isInstance)) {
+      return ServerCertificates.refusal(client.address())
+          .orElse("there is no encrypted connection" + rest);
     }
-  }
-
-  private boolean isAllowed() throws InterruptedException {
-    Receiver current = receiver;
-    if (current == null) {
-      return true;
-    }
-    for (String topic : subscription().topics()) {
-      Optional<String> refusal = new Refusal(topic, subscription().group()).by(client(current));
-      if (refusal.isPresent()) {
-        tell("the server refuses it (" + address + "): " + refusal.get());
-        return false;
-      }
-    }
-    tell(null);
-    return true;
-  }
-
-  /**
-   * Looks for topics that were not there at the start, because nobody had sent to them. The
-   * official client would notice it half a minute later.
-   *
-   * @return true if all are there, and messages come
-   */
-  private boolean findsTopics() throws InterruptedException {
-    Receiver current = receiver;
-    if (current == null) {
-      return true;
-    }
-    int look = looks++;
-    if (look > EAGER_LOOKS && look % LATER_LOOKS != 0) {
-      return false;
-    }
-    boolean all = true;
-    for (String topic : subscription().topics()) {
-      all &= finds(topic, current);
-    }
-    if (!all && look % LOOKS_FOR_A_REASON == 0) {
-      // Who may not ask is told nothing about topics either.
-      boolean allowed = isAllowed();
-      if (allowed && look == 0) {
-        log.info("{} waits for a first message to {}", this, missing(current));
-      }
-    }
-    return all;
-  }
-
-  private String missing(Receiver current) {
-    return subscription().topics().stream()
-        .filter(topic -> !client(current).getTopicRouteTable().containsKey(topic))
-        .collect(Collectors.joining(", "));
-  }
-
-  private static boolean finds(String topic, Receiver current) {
-    MQClientInstance client = client(current);
-    if (client.getTopicRouteTable().containsKey(topic)) {
-      return true;
-    }
-    current.offsets().ifPresent(offsets -> offsets.fromTheBeginning(topic));
-    boolean found;
-    try {
-      found = client.updateTopicRouteInfoFromNameServer(topic);
-    } catch (IllegalStateException e) {
-      // As above; thrown on, it would end the search.
-      log.debug("No server says where topic {} is", topic, e);
-      return false;
-    }
-    if (found) {
-      client.rebalanceImmediately();
-    }
-    return found;
-  }
-
-  private static MQClientInstance client(Receiver current) {
-    return current.consumer().getDefaultMQPushConsumerImpl().getmQClientFactory();
+    return switch (why.kind()) {
+      case REFUSED, CONFLICT -> "the server refuses it" + rest;
+      case UNAVAILABLE, OUTCOME_UNKNOWN, NO_REPLY -> "no server answers" + rest;
+      case BUSY -> "" + why.getMessage();
+    };
   }
 
   @Override

@@ -17,7 +17,7 @@ import org.springframework.messaging.handler.annotation.support.MessageHandlerMe
  */
 record ListenerFactory(
     ConfigurableBeanFactory beans,
-    ObjectProvider<ServerAddress> address,
+    SharedClient client,
     MessageHandlerMethodFactory methods,
     ObjectProvider<OnceInDatabase> database,
     MessageObservations observations,
@@ -54,7 +54,7 @@ record ListenerFactory(
                 ? Optional.of(PayloadList.of(one.method(), template))
                 : Optional.empty());
     return new ListenerContainer(
-        address.getObject(),
+        client,
         new Deliveries(
             subscription,
             method,
@@ -62,7 +62,7 @@ record ListenerFactory(
             new Deliveries.Surroundings(
                 observations,
                 template,
-                beans.getBeanProvider(ListenerInterceptor.class).orderedStream().toList(),
+                beans.getBeanProvider(ReceiveInterceptor.class).orderedStream().toList(),
                 errorHandler(one))));
   }
 
@@ -77,19 +77,21 @@ record ListenerFactory(
     }
   }
 
-  private ListenerErrorHandler errorHandler(Found one) {
+  private ReceiveErrorHandler errorHandler(Found one) {
     String name = resolved(one.listener().map(EscrowListener::errorHandler).orElse(""));
     if (!name.isEmpty()) {
-      return beans.getBean(name, ListenerErrorHandler.class);
+      return beans.getBean(name, ReceiveErrorHandler.class);
     }
-    ObjectProvider<ListenerErrorHandler> all = beans.getBeanProvider(ListenerErrorHandler.class);
-    ListenerErrorHandler only = all.getIfUnique();
+    ObjectProvider<ReceiveErrorHandler> all = beans.getBeanProvider(ReceiveErrorHandler.class);
+    ReceiveErrorHandler only = all.getIfUnique();
     if (only == null && all.stream().findAny().isPresent()) {
       throw new SetupException(
-          "There are several beans ListenerErrorHandler, and " + one.method() + " names none",
+          "There are several beans ReceiveErrorHandler or ListenerErrorHandler, and "
+              + one.method()
+              + " names none",
           "Name one of them as its errorHandler, or mark one as @Primary.");
     }
-    return only == null ? FailedDelivery::usual : only;
+    return only == null ? ReceiveError::usual : only;
   }
 
   private String resolved(String text) {

@@ -3,7 +3,6 @@ package io.escrowmq.spring;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.Arrays;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.ReflectionHints;
@@ -25,7 +24,7 @@ final class ListenerHints implements ReflectiveProcessor {
       hints.registerMethod(method, ExecutableMode.INVOKE);
       Arrays.stream(method.getParameters())
           .filter(one ->
-              one.getType() != MessageExt.class
+              !IncomingMessage.isWhole(one.getType())
                   && !one.isAnnotationPresent(Header.class)
                   && !one.isAnnotationPresent(Headers.class))
           .forEach(one -> json.registerReflectionHints(hints, one.getParameterizedType()));

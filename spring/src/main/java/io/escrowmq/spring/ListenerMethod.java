@@ -1,13 +1,11 @@
 package io.escrowmq.spring;
 
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
-import org.springframework.messaging.Message;
+import org.springframework.core.MethodParameter;
 import org.springframework.messaging.converter.MessageConversionException;
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
 import org.springframework.messaging.support.GenericMessage;
@@ -27,14 +25,18 @@ record ListenerMethod(InvocableHandlerMethod method, Optional<PayloadList> list)
    *
    * @param messages one, unless it takes several
    */
-  @Nullable Object call(List<MessageExt> messages) throws Exception {
+  @Nullable Object call(List<IncomingMessage> messages) throws Exception {
     if (list.isPresent()) {
       List<Object> payloads = list.get().of(messages);
       return method.invoke(new GenericMessage<>(payloads), payloads);
     }
-    MessageExt message = messages.get(0);
+    IncomingMessage message = messages.get(0);
+    List<Object> whole = new ArrayList<>();
+    for (MethodParameter parameter : method.getMethodParameters()) {
+      message.as(parameter.getParameterType()).ifPresent(whole::add);
+    }
     try {
-      return method.invoke(withHeaders(message), message);
+      return method.invoke(message.withHeaders(), whole.toArray());
     } catch (MessageConversionException e) {
       throw takesList() ? new MessageConversionException(e.getMessage() + LIST_HINT, e) : e;
     }
@@ -42,15 +44,6 @@ record ListenerMethod(InvocableHandlerMethod method, Optional<PayloadList> list)
 
   private boolean takesList() {
     return Arrays.asList(method.getMethod().getParameterTypes()).contains(List.class);
-  }
-
-  /** Its properties are headers, and what else listeners want to know. */
-  static Message<byte[]> withHeaders(MessageExt message) {
-    Map<String, Object> headers = new HashMap<>(message.getProperties());
-    headers.put("topic", message.getTopic());
-    headers.put("messageId", message.getMsgId());
-    headers.put("attempt", message.getReconsumeTimes() + 1);
-    return new GenericMessage<>(message.getBody(), headers);
   }
 
   @Override

@@ -1,13 +1,14 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Properties;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
-import org.apache.rocketmq.common.message.MessageConst;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +40,9 @@ record MessageDraft(
     return new MessageDraft(topic, body, tag, keys, orderingKey, deliverAt, headers, newId);
   }
 
-  /** As the official client makes them. */
+  /** 32 hexadecimal digits, as clients make them. */
   static String newId() {
-    return MessageClientIDSetter.createUniqID();
+    return UUID.randomUUID().toString().replace("-", "").toUpperCase(Locale.ROOT);
   }
 
   byte[] bytes() {
@@ -50,25 +51,34 @@ record MessageDraft(
     return bytes;
   }
 
-  /** The same for the official client. */
-  Message official() {
-    Message message = new Message(topic, bytes());
-    if (tag != null) {
-      message.setTags(tag);
+  /**
+   * The same for the client.
+   *
+   * @throws IllegalArgumentException if the protocol cannot carry it
+   */
+  Outgoing outgoing() {
+    Outgoing message = with(Outgoing.to(topic, bytes()), Properties.TAG, tag);
+    message = with(message, Properties.KEYS, IntakeTable.keys(this));
+    message = with(message, Properties.ORDERING_KEY, orderingKey);
+    message = with(message, Properties.ID, id);
+    return withHeaders(deliverAt == null ? message : message.deliverAt(deliverAt), headers);
+  }
+
+  private static Outgoing with(Outgoing message, String name, @Nullable String value) {
+    return value == null ? message : Wire.with(message, name, value);
+  }
+
+  /** Headers may have more names and characters than the client's own properties. */
+  static Outgoing withHeaders(Outgoing bare, Map<String, String> headers) {
+    Outgoing message = bare;
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      String name = header.getKey();
+      if (Properties.isOfTheProtocol(name) || name.isBlank() || header.getValue().isBlank()) {
+        throw new IllegalArgumentException(
+            "the header '" + name + "' is blank, or has a name that servers use themselves");
+      }
+      message = Wire.with(message, name, header.getValue());
     }
-    if (!keys.isEmpty()) {
-      message.setKeys(keys);
-    }
-    if (orderingKey != null) {
-      MessageAccessor.putProperty(message, MessageConst.PROPERTY_SHARDING_KEY, orderingKey);
-    }
-    if (deliverAt != null) {
-      message.setDeliverTimeMs(deliverAt.toEpochMilli());
-    }
-    if (id != null) {
-      MessageAccessor.putProperty(message, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, id);
-    }
-    headers.forEach(message::putUserProperty);
     return message;
   }
 

@@ -8,7 +8,6 @@ import io.micrometer.observation.transport.SenderContext;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,16 +60,16 @@ record MessageObservations(ObservationRegistry registry) {
    *
    * @param group the listener's
    */
-  @Nullable Object receiving(MessageExt message, String group, Callable<@Nullable Object> working)
-      throws Exception {
+  @Nullable Object receiving(
+      IncomingMessage message, String group, Callable<@Nullable Object> working) throws Exception {
     if (registry.isNoop()) {
       return working.call();
     }
-    ReceiverContext<MessageExt> context =
-        new ReceiverContext<>((carrier, name) -> carrier.getProperty(name), Kind.CONSUMER);
+    ReceiverContext<IncomingMessage> context =
+        new ReceiverContext<>((carrier, name) -> carrier.header(name).orElse(null), Kind.CONSUMER);
     context.setCarrier(message);
     context.setRemoteServiceName(SYSTEM);
-    Observation observation = observation("receive", message.getTopic(), group, context).start();
+    Observation observation = observation("receive", message.topic(), group, context).start();
     try (Observation.Scope scope = observation.openScope()) {
       return working.call();
     } catch (Exception e) {

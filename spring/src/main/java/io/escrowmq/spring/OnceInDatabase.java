@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,13 +82,13 @@ public final class OnceInDatabase {
    *
    * @return what the method returns; null if it was not called
    */
-  @Nullable Object call(ListenerMethod method, String group, List<MessageExt> messages)
+  @Nullable Object call(ListenerMethod method, String group, List<IncomingMessage> messages)
       throws Exception {
     AtomicReference<@Nullable Object> answer = new AtomicReference<>();
     try {
       transactions.executeWithoutResult(status -> {
         try {
-          Set<MessageExt> news =
+          Set<IncomingMessage> news =
               database.inTransaction(connection -> note(connection, group, messages));
           if (news.size() < messages.size()) {
             log.debug(
@@ -112,13 +111,12 @@ public final class OnceInDatabase {
   }
 
   /** Returns those that had no row. Always in one order: others may have some of them too. */
-  private Set<MessageExt> note(Connection connection, String group, List<MessageExt> messages)
-      throws SQLException {
-    Set<MessageExt> news = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (MessageExt message :
-        messages.stream().sorted(Comparator.comparing(MessageExt::getMsgId)).toList()) {
-      boolean first =
-          inbox.once(connection, group, message.getMsgId(), message.getBody(), same -> {});
+  private Set<IncomingMessage> note(
+      Connection connection, String group, List<IncomingMessage> messages) throws SQLException {
+    Set<IncomingMessage> news = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (IncomingMessage message :
+        messages.stream().sorted(Comparator.comparing(IncomingMessage::id)).toList()) {
+      boolean first = inbox.once(connection, group, message.id(), message.body(), same -> {});
       if (first) {
         news.add(message);
       }

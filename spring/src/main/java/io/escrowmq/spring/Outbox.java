@@ -1,10 +1,11 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.Received;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageExt;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -12,6 +13,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * connections when the first message comes. Thread-safe.
  */
 public final class Outbox implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
   private final PlainSender plain;
   private final CommitPath path;
@@ -23,7 +26,11 @@ public final class Outbox implements AutoCloseable {
 
   /** Names the application. */
   String group() {
-    return plain.group();
+    return client().group();
+  }
+
+  SharedClient client() {
+    return plain.client();
   }
 
   void send(MessageDraft message) {
@@ -69,7 +76,7 @@ public final class Outbox implements AutoCloseable {
     return plain.sendAsync(message);
   }
 
-  Message request(MessageDraft question, Duration patience) {
+  Received request(MessageDraft question, Duration patience) {
     requireNoReactiveTransaction(question);
     if (inTransaction()) {
       throw new IllegalStateException(
@@ -80,32 +87,28 @@ public final class Outbox implements AutoCloseable {
     return plain.request(question, patience);
   }
 
-  void reply(MessageExt question, SentPayload answer) {
-    plain.reply(question, answer);
-  }
-
-  boolean tellFailure(MessageExt question, Exception why) {
-    return plain.tellFailure(question, why);
-  }
-
   /** Answers for transactions that an earlier process of this application left open. */
   public void resume() {
     path.resume();
   }
 
   /**
-   * Connects, so that the first message within a transaction need not wait for that. If it fails,
-   * the first message tries again.
+   * Connects, so that the first message need not wait for that. If it fails, the first message
+   * tries again.
    */
   public void connect() {
+    try {
+      client().wire().prepare();
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      log.debug("Not connected ahead of the first message", e);
+    }
     path.connect();
   }
 
   /** Waits for what is on its way and closes the connections. */
   @Override
   public void close() {
-    path.close();
-    plain.close();
+    client().close();
   }
 
   private static void requireNoReactiveTransaction(MessageDraft message) {

@@ -37,20 +37,20 @@ public final class Outboxes {
   /** The same with more to choose. */
   public static Outbox create(
       ServerAddress address, OutboxSettings settings, Optional<BusinessDatabase> database) {
-    PlainSender plain = new PlainSender(address, settings.group().orElse(UNNAMED));
+    SharedClient client = new SharedClient(address, settings.group().orElse(UNNAMED));
+    PlainSender plain = new PlainSender(client);
     if (settings.transactions() == TransactionMode.AFTER_COMMIT) {
       return new Outbox(plain, new AfterCommitPath(plain));
     }
     return new Outbox(
         plain,
         database
-            .<CommitPath>map(source -> new ChosenPath(() -> choose(address, settings, source)))
+            .<CommitPath>map(source -> new ChosenPath(() -> choose(client, settings, source)))
             .orElseGet(NoDatabase::new));
   }
 
   private static CommitPath choose(
-      ServerAddress address, OutboxSettings settings, BusinessDatabase database)
-      throws SQLException {
+      SharedClient client, OutboxSettings settings, BusinessDatabase database) throws SQLException {
     TransactionMode mode = settings.transactions();
     boolean enqueue =
         mode == TransactionMode.ENQUEUE || (mode == TransactionMode.AUTO && database.canEnqueue());
@@ -65,6 +65,6 @@ public final class Outboxes {
               + " or set escrowmq.client.create-tables=always");
     }
     log.info("Messages within transactions: half (held by the server until the commit)");
-    return new HalfPath(address, settings, database);
+    return new HalfPath(client, settings, database);
   }
 }

@@ -4,7 +4,6 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.springframework.core.MethodParameter;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.support.GenericMessage;
@@ -38,19 +37,20 @@ record PayloadList(
         "Give it a List of payloads.");
   }
 
-  List<Object> of(List<MessageExt> messages) {
+  List<Object> of(List<IncomingMessage> messages) {
     List<Object> payloads = new ArrayList<>();
-    for (MessageExt message : messages) {
+    for (IncomingMessage message : messages) {
       payloads.add(of(message));
     }
     return payloads;
   }
 
-  private Object of(MessageExt message) {
-    if (element.getNestedParameterType() == MessageExt.class) {
-      return message;
+  private Object of(IncomingMessage message) {
+    Class<?> type = element.getNestedParameterType();
+    if (IncomingMessage.isWhole(type)) {
+      return message.as(type).orElseThrow();
     }
-    Message<byte[]> received = ListenerMethod.withHeaders(message);
+    Message<byte[]> received = message.withHeaders();
     Object payload = template.get().payload(received, element);
     return withHeaders ? new GenericMessage<>(payload, received.getHeaders()) : payload;
   }

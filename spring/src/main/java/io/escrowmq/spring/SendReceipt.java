@@ -1,7 +1,7 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.Sent;
 import java.util.Optional;
-import org.apache.rocketmq.client.producer.SendResult;
 
 /**
  * What is known of a message when it has been sent.
@@ -21,15 +21,11 @@ public record SendReceipt(String messageId, Optional<Place> place) {
    */
   public record Place(String broker, int queue, long offset) {}
 
-  static SendReceipt of(MessageDraft message, SendResult result) {
+  static SendReceipt of(MessageDraft message, Sent sent) {
     return new SendReceipt(
-        result.getMsgId(),
+        sent.id(),
         message.deliverAt() == null
-            ? Optional.of(
-                new Place(
-                    result.getMessageQueue().getBrokerName(),
-                    result.getMessageQueue().getQueueId(),
-                    result.getQueueOffset()))
+            ? Optional.of(new Place(sent.broker(), sent.queue(), sent.offset()))
             : Optional.empty());
   }
 }

@@ -1,11 +1,11 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.internal.Properties;
 import java.time.temporal.Temporal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.apache.rocketmq.common.message.MessageConst;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
@@ -49,14 +49,14 @@ record SentHeaders(@Nullable String tag, List<String> keys, Map<String, String> 
           boolean own =
               name.equals(MessageHeaders.ID)
                   || name.equals(MessageHeaders.TIMESTAMP)
-                  || MessageConst.STRING_HASH_SET.contains(name);
+                  || Properties.isOfTheProtocol(name);
           if (!own && isShort(value) && !value.toString().isBlank()) {
             texts.put(name, value.toString());
           }
         });
     MessageHeaders headers = message.getHeaders();
-    Object tag = headers.get(MessageConst.PROPERTY_TAGS);
-    Object keys = headers.get(MessageConst.PROPERTY_KEYS);
+    Object tag = headers.get(Properties.TAG);
+    Object keys = headers.get(Properties.KEYS);
     return new SentHeaders(
         tag == null ? null : tag.toString(),
         keys == null ? List.of() : List.of(keys.toString().strip().split(" +", -1)),

@@ -1,10 +1,6 @@
 package io.escrowmq.spring;
 
 import java.util.regex.Pattern;
-import org.apache.rocketmq.acl.common.AclClientRPCHook;
-import org.apache.rocketmq.acl.common.SessionCredentials;
-import org.apache.rocketmq.remoting.RPCHook;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where the servers are, and who this application is to them.
@@ -37,10 +33,6 @@ public record ServerAddress(String servers, String user, String secret, boolean 
   /** Servers that ask nobody who they are. */
   public static ServerAddress of(String servers) {
     return new ServerAddress(servers, "", "");
-  }
-
-  @Nullable RPCHook signer() {
-    return user.isEmpty() ? null : new AclClientRPCHook(new SessionCredentials(user, secret));
   }
 
   /** Without the secret. */

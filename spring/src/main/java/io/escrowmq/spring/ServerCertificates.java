@@ -1,20 +1,15 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.internal.SystemTls;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
@@ -26,14 +21,12 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out why encrypted connections do not come about: for the official client a server whose
- * certificate it refuses is one that does not answer. Trusts whom that client trusts.
+ * Finds out why encrypted connections do not come about, and says what to do about it. Trusts whom
+ * the client trusts.
  */
 public final class ServerCertificates {
 
@@ -50,11 +43,11 @@ public final class ServerCertificates {
    *     empty if there is none, if connections are not encrypted and if no server answers
    */
   public static Optional<String> refusal(ServerAddress address) {
-    if (!address.tls() || trustsEverybody()) {
+    if (!address.tls() || SystemTls.trustsEverybody()) {
       return Optional.empty();
     }
     try {
-      X509TrustManager trust = trust();
+      X509TrustManager trust = SystemTls.trust();
       return Arrays.stream(address.servers().split(";", -1))
           .flatMap(server -> refusal(server, trust).stream())
           .findFirst();
@@ -68,11 +61,11 @@ public final class ServerCertificates {
    * until a server shows a certificate of the renewed authority.
    */
   public static List<String> outdated() {
-    if (trustsEverybody() || trustFile() == null) {
+    if (!SystemTls.hasTruststore()) {
       return List.of();
     }
     try {
-      return Arrays.stream(trust().getAcceptedIssuers())
+      return Arrays.stream(SystemTls.trust().getAcceptedIssuers())
           .filter(ServerCertificates::isExpired)
           .map(one ->
               TRUSTSTORE + " has " + named(one) + ": put the authority's renewed certificate there")
@@ -80,41 +73,6 @@ public final class ServerCertificates {
     } catch (IOException | GeneralSecurityException e) {
       return List.of(TRUSTSTORE + " cannot be read: " + e.getMessage());
     }
-  }
-
-  private static boolean trustsEverybody() {
-    return TlsSystemConfig.tlsTestModeEnable || !TlsSystemConfig.tlsClientAuthServer;
-  }
-
-  private static @Nullable String trustFile() {
-    String file = TlsSystemConfig.tlsClientTrustCertPath;
-    return file == null || file.isBlank() ? null : file;
-  }
-
-  /** Without a file it is the JDK's. */
-  private static X509TrustManager trust() throws IOException, GeneralSecurityException {
-    @Nullable String file = trustFile();
-    @Nullable KeyStore trusted = file == null ? null : read(Path.of(file));
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(trusted);
-    return Arrays.stream(factory.getTrustManagers())
-        .filter(X509TrustManager.class::isInstance)
-        .map(X509TrustManager.class::cast)
-        .findFirst()
-        .orElseThrow(() -> new GeneralSecurityException("this JDK knows no certificates"));
-  }
-
-  private static KeyStore read(Path file) throws IOException, GeneralSecurityException {
-    KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-    trusted.load(null, null);
-    try (InputStream content = Files.newInputStream(file)) {
-      for (Certificate one :
-          CertificateFactory.getInstance("X.509").generateCertificates(content)) {
-        trusted.setCertificateEntry("trusted-" + trusted.size(), one);
-      }
-    }
-    return trusted;
   }
 
   private static Optional<String> refusal(String server, X509TrustManager trust) {
@@ -132,7 +90,7 @@ public final class ServerCertificates {
         encrypted.startHandshake();
       }
     } catch (IOException | IllegalArgumentException | GeneralSecurityException e) {
-      // Whatever else is wrong, the official client finds it too and says it.
+      // Whatever else is wrong, the client finds it too and says it.
       return witness.refusal();
     }
     return Optional.empty();
@@ -155,7 +113,7 @@ public final class ServerCertificates {
         + certificate.getNotAfter().toInstant();
   }
 
-  /** Judges as the official client does, and remembers why a certificate was refused. */
+  /** Judges as the client does, and remembers why a certificate was refused. */
   private static final class Witness implements X509TrustManager {
 
     private final String server;

@@ -1,12 +1,12 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.internal.Selection;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
@@ -20,13 +20,15 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
   /** Of one that is not ordered. */
   private static final int USUAL_ATTEMPTS = 16;
 
-  /** More is too much for the official client. */
+  /** A server gives no more at once. */
   private static final int LARGEST_BATCH = 1_024;
+
+  private static final int MOST_THREADS = 1_024;
 
   private static final String DEAD_LETTERS = "%DLQ%";
   private static final String DEAD_LETTERS_GROUP = "-dead-letters";
 
-  /** What the official client and every server take as the name of a topic or a group. */
+  /** What every server takes as the name of a topic or a group. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|%-]+");
 
   /** The listener's subscription. */
@@ -53,13 +55,16 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
         "batch of " + method + " is " + manner.batch(),
         "It can be " + LARGEST_BATCH + " at most.");
     refuse(
+        manner.concurrency() > MOST_THREADS,
+        "concurrency of " + method + " is " + manner.concurrency(),
+        "It can be " + MOST_THREADS + " at most.");
+    refuse(
         manner.batch() > 1 && manner.ordered(),
         method + " is ordered and wants several messages at once",
         "Leave out batch or ordered: if one of them failed, it would take the others with it.");
     return new Subscription(
-        topics,
+        topics.stream().distinct().map(topic -> selection(topic, listener, method)).toList(),
         group,
-        selector(listener, method),
         manner,
         attempts(listener, method),
         listener.autoStartup().isEmpty()
@@ -76,9 +81,8 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
         "Name the listener's group: of = \"billing\".");
     checkName("The group of a method with @EscrowDeadLetters", group);
     return new Subscription(
-        List.of(DEAD_LETTERS + group),
+        List.of(Selection.all(DEAD_LETTERS + group)),
         group + DEAD_LETTERS_GROUP,
-        MessageSelector.byTag("*"),
         new Subscription.Manner(false, false, 1, 1),
         Attempts.forDeadLetters(USUAL_ATTEMPTS),
         defaults.autoStartup());
@@ -92,14 +96,14 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
         "Use letters from A to Z, digits, - and _, and no dots: payments-done.");
   }
 
-  private MessageSelector selector(EscrowListener listener, Method method) {
+  private Selection selection(String topic, EscrowListener listener, Method method) {
     String sql = resolved(listener.sql());
     String tags = resolved(listener.tags());
     refuse(
         !sql.isEmpty() && !tags.equals("*"),
         method + " selects by tags and by sql",
         "Use one of them; in sql, TAGS is the tag.");
-    return sql.isEmpty() ? MessageSelector.byTag(tags) : MessageSelector.bySql(sql);
+    return sql.isEmpty() ? Selection.tags(topic, tags) : Selection.where(topic, sql);
   }
 
   private int concurrency(EscrowListener listener, Method method) {

@@ -120,7 +120,11 @@ final class TransactionMessages implements TransactionSynchronization {
     TransactionSynchronizationManager.unbindResourceIfPossible(key);
     if (status == STATUS_COMMITTED) {
       held.forEach(CommitPath.Held::committed);
-      unheld().forEach(this::sendLate);
+      // What a callback after the commit sent.
+      plain.sendLate(
+          unheld(),
+          (message, why) ->
+              log.error("{}, sent after the commit of a transaction, is lost", message, why));
     } else if (status == STATUS_ROLLED_BACK) {
       held.forEach(CommitPath.Held::rolledBack);
     }
@@ -137,14 +141,5 @@ final class TransactionMessages implements TransactionSynchronization {
 
   private List<MessageDraft> unheld() {
     return messages.subList(heldMessages, messages.size());
-  }
-
-  /** What a callback after the commit sent: the transaction has ended, so nothing else can fail. */
-  private void sendLate(MessageDraft message) {
-    try {
-      plain.send(message);
-    } catch (SendFailedException e) {
-      log.error("{}, sent after the commit of a transaction, is lost", message, e);
-    }
   }
 }

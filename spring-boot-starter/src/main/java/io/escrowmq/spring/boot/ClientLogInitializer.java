@@ -8,14 +8,16 @@ import org.springframework.boot.logging.LoggerConfiguration.ConfigurationScope;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.ClassUtils;
 
 /**
- * Has the official client log where the application does. Earlier than any bean, which could load
- * the client.
+ * Has the official client, if the application brings it, log where the application does. Earlier
+ * than any bean, which could load the client.
  */
 final class ClientLogInitializer
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
+  static final String CLIENT = "org.apache.rocketmq.client.ClientConfig";
   private static final String LOGGER = "org.apache.rocketmq";
 
   /** The client's own. */
@@ -23,7 +25,7 @@ final class ClientLogInitializer
 
   @Override
   public void initialize(ConfigurableApplicationContext context) {
-    if (ClientLog.useSlf4j()) {
+    if (ClassUtils.isPresent(CLIENT, getClass().getClassLoader()) && ClientLog.useSlf4j()) {
       LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
       LoggerConfiguration wanted = logging.getLoggerConfiguration(LOGGER);
       if (wanted == null || wanted.getLevelConfiguration(ConfigurationScope.DIRECT) == null) {

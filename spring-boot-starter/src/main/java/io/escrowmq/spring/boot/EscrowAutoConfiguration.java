@@ -37,6 +37,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -136,6 +137,12 @@ public class EscrowAutoConfiguration {
   @ConditionalOnMissingBean
   ResumedTransactions escrowResumedTransactions(ObjectProvider<Outbox> outbox) {
     return new ResumedTransactions(outbox);
+  }
+
+  @Bean
+  SmartInitializingSingleton escrowConnectAhead(
+      ObjectProvider<ResumedTransactions> resumed, ConfigurableApplicationContext application) {
+    return () -> resumed.ifAvailable(it -> it.connect(application));
   }
 
   @Bean

@@ -3,16 +3,18 @@ package io.escrowmq.spring.boot;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 
 /**
  * Has an application answer for transactions that it left open when it died, and connects one that
- * sends: the official client takes half a second for its start, which its first send would wait
- * for. In a test nothing connects before it is used.
+ * sends while it starts, so that its first message need not wait for that. In a test nothing
+ * connects before it is used.
  */
 public final class ResumedTransactions {
 
@@ -20,7 +22,13 @@ public final class ResumedTransactions {
   private static final String TEST =
       "org.springframework.boot.test.context.SpringBootTestContextBootstrapper";
 
+  /** The bean that a {@code SpringApplication} adds, unlike the context runners of tests. */
+  private static final String ARGUMENTS = "springApplicationArguments";
+
+  private static final long CONNECTING_MS = 500;
+
   private final ObjectProvider<Outbox> outbox;
+  private volatile @Nullable Thread connecting;
 
   ResumedTransactions(ObjectProvider<Outbox> outbox) {
     this.outbox = outbox;
@@ -28,14 +36,29 @@ public final class ResumedTransactions {
 
   /** Looks when the application is ready, so that its start does not wait for it. */
   @EventListener(ApplicationReadyEvent.class)
-  void resume(ApplicationReadyEvent event) {
+  void resume() {
     outbox.ifAvailable(Outbox::resume);
-    ConfigurableApplicationContext application = event.getApplicationContext();
+  }
+
+  /** Begins when all beans are there, beside the rest of the start. */
+  void connect(ConfigurableApplicationContext application) {
     boolean tested = application.getEnvironment().containsProperty(TEST);
-    if (!tested && sends(application.getBeanFactory())) {
-      Thread connecting = new Thread(() -> outbox.ifAvailable(Outbox::connect), "escrowmq-connect");
-      connecting.setDaemon(true);
-      connecting.start();
+    if (!tested && application.containsBean(ARGUMENTS) && sends(application.getBeanFactory())) {
+      outbox.ifAvailable(there -> {
+        Thread thread = new Thread(there::connect, "escrowmq-connect");
+        thread.setDaemon(true);
+        thread.start();
+        connecting = thread;
+      });
+    }
+  }
+
+  /** Runners may send at once. A server or a database that is away holds up nothing for long. */
+  @EventListener(ApplicationStartedEvent.class)
+  void awaitConnection() throws InterruptedException {
+    Thread thread = connecting;
+    if (thread != null) {
+      thread.join(CONNECTING_MS);
     }
   }
 

@@ -1,10 +1,9 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.light.internal.SystemTls;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.ServerCertificates;
 import io.escrowmq.spring.SetupException;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,17 +13,16 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.Base64;
 import java.util.Collections;
-import javax.net.ssl.SSLException;
-import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
+import org.springframework.util.ClassUtils;
 
 /**
- * Has the official client trust the certificates of an SSL bundle, and nobody else. The client
- * knows one set of them for the whole process, and reads it from a file.
+ * Has the client trust the certificates of an SSL bundle, and nobody else. They hold for the whole
+ * process, and so for official clients that the application has besides.
  */
 final class ServerTrust {
 
@@ -78,33 +76,11 @@ final class ServerTrust {
           "The SSL bundle " + name + " trusts nobody",
           "Give it a truststore with the authority of the servers' certificates.");
     }
-    if (System.getProperty(HOST_NAMES) == null) {
+    if (ClassUtils.isPresent(ClientLogInitializer.CLIENT, ServerTrust.class.getClassLoader())
+        && System.getProperty(HOST_NAMES) == null) {
       System.setProperty(HOST_NAMES, "NONE");
     }
-    requireNoHostNames();
-    TlsSystemConfig.tlsClientTrustCertPath = file(trusted).toString();
-    TlsSystemConfig.tlsClientAuthServer = true;
-    // Its test mode, the default, trusts everybody.
-    TlsSystemConfig.tlsTestModeEnable = false;
-  }
-
-  /** Netty reads the property once. */
-  private static void requireNoHostNames() {
-    try {
-      String comparison =
-          SslContextBuilder.forClient()
-              .build()
-              .newEngine(UnpooledByteBufAllocator.DEFAULT)
-              .getSSLParameters()
-              .getEndpointIdentificationAlgorithm();
-      if (comparison != null && !comparison.isEmpty()) {
-        throw new SetupException(
-            "Netty compares host names, which the official client does not tell it",
-            "Start the application with -D" + HOST_NAMES + "=NONE.");
-      }
-    } catch (SSLException e) {
-      throw new IllegalStateException("no encrypted connections are possible", e);
-    }
+    SystemTls.trustOnly(file(trusted));
   }
 
   private static Path file(KeyStore trusted) {

@@ -7,7 +7,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
-import java.util.concurrent.FutureTask;
 import org.apache.rocketmq.logging.ch.qos.logback.classic.Level;
 import org.apache.rocketmq.logging.ch.qos.logback.classic.LoggerContext;
 import org.apache.rocketmq.logging.ch.qos.logback.core.spi.FilterReply;
@@ -49,13 +48,10 @@ class ClientLogTest {
   }
 
   @Test
-  void whatIsAskedAgainAndAgainIsNoError() throws Exception {
+  void theApplicationsLevelsDecide() {
     ((ch.qos.logback.classic.Logger) org.slf4j.LoggerFactory.getLogger("org.apache.rocketmq"))
         .setLevel(ch.qos.logback.classic.Level.INFO);
-    FutureTask<FilterReply> patient = new FutureTask<>(ClientLogTest::anError);
-    Thread.ofPlatform().name("escrowmq-topics").start(patient);
 
-    assertThat(patient.get()).isEqualTo(FilterReply.DENY);
     assertThat(anError()).isEqualTo(FilterReply.ACCEPT);
   }
 

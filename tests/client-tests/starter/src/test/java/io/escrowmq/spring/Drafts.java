@@ -12,6 +12,11 @@ final class Drafts {
 
   private Drafts() {}
 
+  /** Nobody listens at its port. */
+  static SharedClient unconnected() {
+    return new SharedClient(ServerAddress.of("127.0.0.1:1"), "nobody");
+  }
+
   /** Of an application with that name. */
   static OutboxSettings settings(String group) {
     return new OutboxSettings(

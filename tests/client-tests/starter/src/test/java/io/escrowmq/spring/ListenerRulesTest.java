@@ -1,8 +1,13 @@
 package io.escrowmq.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Properties;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,15 +71,12 @@ class ListenerRulesTest {
   @Test
   void theAttemptsAtADeadLetterEndAlsoIfTheServerKeepsNoHistory() {
     Attempts attempts = Attempts.forDeadLetters(16);
-    MessageExt letter = new MessageExt();
-    letter.setTopic("%DLQ%g");
-    letter.setReconsumeTimes(16);
-    MessageAccessor.putProperty(letter, "RETRY_TOPIC", "t");
-    assertThat(attempts.number(letter)).isEqualTo(1);
+    Outgoing letter = Outgoing.to("%DLQ%g", "");
 
-    letter.setReconsumeTimes(17);
-    MessageAccessor.putProperty(letter, "RETRY_TOPIC", "%DLQ%g");
-    assertThat(attempts.number(letter)).isEqualTo(18);
+    assertThat(attempts.number(Received.of(Wire.with(letter, "RETRY_TOPIC", "t"), 17)))
+        .isEqualTo(1);
+    assertThat(attempts.number(Received.of(Wire.with(letter, "RETRY_TOPIC", "%DLQ%g"), 18)))
+        .isEqualTo(18);
   }
 
   @EscrowDeadLetters(of = "")
@@ -105,19 +107,45 @@ class ListenerRulesTest {
 
   @Test
   void pausesAreAsADeveloperSaid() {
-    Attempts usual = attempts("ordered", ListenerDefaults.NONE);
-    assertThat(IntStream.rangeClosed(1, 7).mapToObj(usual::orderedPauseMs))
-        .containsExactly(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 30_000L, 30_000L);
-    assertThat(usual.orderedPauseMs(Integer.MAX_VALUE)).isEqualTo(30_000);
     Attempts own = attempts("finallyGivenUp", ListenerDefaults.NONE);
-    assertThat(IntStream.rangeClosed(1, 3).mapToObj(own::orderedPauseMs))
-        .containsExactly(2_000L, 9_000L, 9_000L);
-    // 1 s has the number 1 on every server; what has none is told in milliseconds.
-    Attempts pauses =
-        new Attempts(9, List.of(Duration.ofSeconds(1), Duration.ofMillis(2_500)), List.of());
-    assertThat(IntStream.rangeClosed(1, 3).mapToObj(pauses::delayLevel))
-        .containsExactly(1, 2_500, 2_500);
-    assertThat(attempts("plain", ListenerDefaults.NONE).delayLevel(1)).isZero();
+    Attempts slow = new Attempts(9, List.of(Duration.ofMinutes(1)), List.of());
+
+    assertThat(attempts("ordered", ListenerDefaults.NONE).pauseAfter(1, true)).isEmpty();
+    assertThat(
+            IntStream.rangeClosed(1, 3)
+                .mapToObj(it -> own.pauseAfter(it, true).orElseThrow().toSeconds()))
+        .containsExactly(2L, 9L, 9L);
+    assertThat(slow.pauseAfter(1, true)).contains(Duration.ofSeconds(30));
+    assertThat(slow.pauseAfter(1, false)).contains(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void headersHaveTheNamesThatTheOfficialClientAllows() {
+    assertThat(MessageConst.STRING_HASH_SET).allMatch(Properties::isOfTheProtocol);
+    Outgoing message =
+        MessageDraft.withHeaders(Outgoing.to("t", ""), Map.of("__own", "two\nlines"));
+
+    assertThat(Received.of(message, 1).property("__own")).contains("two\nlines");
+    assertThatThrownBy(() -> MessageDraft.withHeaders(message, Map.of("TRAN_MSG", "true")))
+        .hasMessageContaining("TRAN_MSG");
+    assertThatThrownBy(
+            () -> MessageDraft.withHeaders(message, Map.of("a", "b\u0002TRAN_MSG\u0001true")))
+        .hasMessageContaining("U+0002");
+  }
+
+  @Test
+  void whatAnInterceptorChangesInTheOfficialMessageCounts() throws Exception {
+    IncomingMessage message =
+        new IncomingMessage(Received.of(Outgoing.to("t", "sealed").key("k"), 3));
+    ListenerInterceptor opening =
+        (group, messages, call) -> {
+          MessageExt first = messages.get(0);
+          first.setBody((first.getKeys() + first.getReconsumeTimes()).getBytes(UTF_8));
+          return call.proceed();
+        };
+
+    assertThat(opening.intercept("g", List.of(message), () -> message.withHeaders().getPayload()))
+        .isEqualTo("k2".getBytes(UTF_8));
   }
 
   @ParameterizedTest
@@ -167,9 +195,8 @@ class ListenerRulesTest {
     ListenerMethod listener =
         new ListenerMethod(
             methods.createInvocableHandlerMethod(this, method("batchInOrder")), Optional.empty());
-    MessageExt message = new MessageExt();
-    message.setBody(new byte[] {'{', '}'});
-    message.putUserProperty("shop", "7");
+    IncomingMessage message = new IncomingMessage(Received.of(Outgoing.to("t", "{}"), 1));
+
     assertThatThrownBy(() -> listener.call(List.of(message)))
         .isInstanceOf(MessageConversionException.class)
         .hasMessageContaining("batch = 100");

@@ -57,7 +57,7 @@ class ReactiveSendsTest {
 
   @Test
   void aSendWithinIsRefusedOnWhateverThread() {
-    PlainSender nobody = new PlainSender(ServerAddress.of("127.0.0.1:1"), "nobody");
+    PlainSender nobody = new PlainSender(Drafts.unconnected());
     Outbox outbox = new Outbox(nobody, new NoDatabase());
     TransactionalOperator transaction = TransactionalOperator.create(new Nothing());
     Mono<Void> sending = Mono.fromRunnable(() -> outbox.send(MESSAGE));

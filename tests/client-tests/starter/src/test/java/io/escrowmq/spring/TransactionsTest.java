@@ -212,14 +212,14 @@ class TransactionsTest {
   /** The application dies after its commit, before it can tell the server. */
   @Test
   void anotherProcessAnswersForTheOneThatDied() throws Exception {
-    HalfPath dying =
-        new HalfPath(ServerAddress.of(server.nameServer()), Drafts.settings("shop"), database);
+    SharedClient client = new SharedClient(ServerAddress.of(server.nameServer()), "shop");
+    HalfPath dying = new HalfPath(client, Drafts.settings("shop"), database);
     transaction.executeWithoutResult(status -> dying.hold(List.of(Drafts.of("left over"))));
     transaction.executeWithoutResult(status -> {
       dying.hold(List.of(Drafts.of("never happened")));
       status.setRollbackOnly();
     });
-    dying.close();
+    client.close();
 
     outbox.resume();
 
@@ -243,7 +243,6 @@ class TransactionsTest {
         .until(() -> server.get("/api/v1/topics/many").contains("\"messages\":1030"));
   }
 
-  /** The official client alone would take up to 3 s for each of its connections. */
   @Test
   void anApplicationThatHasSentEndsAtOnce() {
     List<Outbox> several = Stream.generate(() -> outbox(TransactionMode.HALF)).limit(10).toList();
@@ -253,7 +252,7 @@ class TransactionsTest {
       transaction.executeWithoutResult(status -> template.send("events", "with the end"));
     }
 
-    assertTimeout(Duration.ofSeconds(16), () -> several.forEach(Outbox::close));
+    assertTimeout(Duration.ofSeconds(8), () -> several.forEach(Outbox::close));
   }
 
   private static void assertArrives(String text) {

@@ -3,7 +3,7 @@ package io.escrowmq.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.client.LocalOutcome;
+import io.escrowmq.light.Outcome;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ class WhoseTransactionTest {
   }
 
   private static EscrowTemplate template(CommitPath path) {
-    PlainSender nobody = new PlainSender(ServerAddress.of("127.0.0.1:1"), "nobody");
+    PlainSender nobody = new PlainSender(Drafts.unconnected());
     return new EscrowTemplate(new Outbox(nobody, path), new ByteArrayMessageConverter());
   }
 
@@ -181,16 +181,16 @@ class WhoseTransactionTest {
     HalfPath there = answering(second);
     String key = here.newKey();
 
-    assertThat(there.outcome(key)).isEqualTo(LocalOutcome.UNKNOWN);
-    assertThat(answering(first).outcome(key)).isEqualTo(LocalOutcome.ROLLBACK);
+    assertThat(there.outcome(key)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(answering(first).outcome(key)).isEqualTo(Outcome.ROLLBACK);
     // As earlier versions named transactions.
-    assertThat(here.outcome(UUID.randomUUID().toString())).isEqualTo(LocalOutcome.UNKNOWN);
+    assertThat(here.outcome(UUID.randomUUID().toString())).isEqualTo(Outcome.UNKNOWN);
   }
 
   private static HalfPath answering(DataSource source) throws SQLException {
     BusinessDatabase database = new BusinessDatabase(source);
     database.createTables();
-    return new HalfPath(ServerAddress.of("127.0.0.1:1"), Drafts.settings("twins"), database);
+    return new HalfPath(Drafts.unconnected(), Drafts.settings("twins"), database);
   }
 
   private static void assertForeign(BusinessDatabase database) {

@@ -162,7 +162,7 @@ final class ApplicationKillsTest {
     await().atMost(END).until(() -> !alone.booked().isEmpty());
     alone.payNoMore();
     alone.close();
-    assertThat(tellers.log()).content().contains("the producer [");
+    assertThat(tellers.log()).content().contains("Connected to");
     assertThat(tellers.home()).doesNotExist();
   }
 

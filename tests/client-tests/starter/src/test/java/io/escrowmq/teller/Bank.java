@@ -50,7 +50,6 @@ final class Bank {
             "escrowmq.client.create-tables", "always",
             "spring.application.name", application,
             "spring.sql.init.mode", "never",
-            "logging.level.org.apache.rocketmq", "info",
             "spring.datasource.url", database);
     try (Connection connection = DriverManager.getConnection(database);
         Statement statement = connection.createStatement()) {

@@ -1,0 +1,23 @@
+package io.escrowmq.spring.boot;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+
+/** Has Boot say what to add if a bean uses classes of the official client, and that is missing. */
+final class MissingClientAnalyzer extends AbstractFailureAnalyzer<NoClassDefFoundError> {
+
+  @Override
+  protected @Nullable FailureAnalysis analyze(Throwable rootFailure, NoClassDefFoundError cause) {
+    String name = String.valueOf(cause.getMessage()).replace('/', '.');
+    if (!name.contains("org.apache.rocketmq.") && !name.contains("io.escrowmq.client.")) {
+      return null;
+    }
+    return new FailureAnalysis(
+        "The application uses "
+            + name
+            + ", and the starter does not bring the official RocketMQ client.",
+        "Add the dependency io.escrowmq:escrowmq-client; or have listeners take an IncomingMessage in place of a MessageExt.",
+        rootFailure);
+  }
+}

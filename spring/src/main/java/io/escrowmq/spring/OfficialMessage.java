@@ -1,0 +1,51 @@
+package io.escrowmq.spring;
+
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.rocketmq.common.message.MessageClientExt;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
+
+/** A message as the official consumer would hand it over. Needs the {@link OfficialClient}. */
+final class OfficialMessage {
+
+  private final MessageExt message;
+
+  OfficialMessage(Received received) {
+    MessageExt decoded =
+        MessageDecoder.clientDecode(Wire.stored(received).bytes().duplicate(), true);
+    if (decoded == null) {
+      throw new IllegalStateException("the official client cannot read " + received);
+    }
+    decoded.setTopic(received.topic());
+    decoded.setReconsumeTimes(received.attempt() - 1);
+    Wire.broker(received).ifPresent(decoded::setBrokerName);
+    if (received.property("TRAN_MSG").filter(Boolean::parseBoolean).isPresent()) {
+      decoded.setTransactionId(received.id());
+    }
+    this.message = decoded;
+  }
+
+  /** Whether a parameter of that type takes one. */
+  static boolean fits(Class<?> type) {
+    return type.isAssignableFrom(MessageClientExt.class);
+  }
+
+  MessageExt message() {
+    return message;
+  }
+
+  String topic() {
+    return message.getTopic();
+  }
+
+  byte[] body() {
+    return Objects.requireNonNullElse(message.getBody(), new byte[0]);
+  }
+
+  Map<String, String> properties() {
+    return Objects.requireNonNullElse(message.getProperties(), Map.of());
+  }
+}

@@ -1,0 +1,93 @@
+package io.escrowmq.spring;
+
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.SystemTls;
+import java.time.Duration;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** An application's one client, for sends and listeners. Starts when it is needed. Thread-safe. */
+final class SharedClient implements AutoCloseable {
+
+  /** Longer than a server needs to start again, or others to take over. */
+  private static final Duration PATIENCE = Duration.ofSeconds(8);
+
+  private final ServerAddress address;
+  private final String group;
+  private final Lock starting = new ReentrantLock();
+  private volatile @Nullable EscrowClient client;
+  private boolean closed;
+
+  /**
+   * Connects to nobody yet.
+   *
+   * @param group names the application
+   */
+  SharedClient(ServerAddress address, String group) {
+    this.address = address;
+    this.group = group;
+  }
+
+  ServerAddress address() {
+    return address;
+  }
+
+  String group() {
+    return group;
+  }
+
+  /** Throws {@link IllegalStateException} once this is closed. */
+  EscrowClient get() {
+    EscrowClient running = client;
+    return running == null ? start() : running;
+  }
+
+  Wire wire() {
+    return new Wire(get());
+  }
+
+  private EscrowClient start() {
+    starting.lock();
+    try {
+      if (closed) {
+        throw new IllegalStateException("the application is shutting down");
+      }
+      EscrowClient running = client;
+      if (running == null) {
+        running = settings().start();
+        client = running;
+      }
+      return running;
+    } finally {
+      starting.unlock();
+    }
+  }
+
+  private EscrowClient.Builder settings() {
+    EscrowClient.Builder settings =
+        EscrowClient.at(address.servers()).name(group + "-plain").timeout(PATIENCE);
+    if (!address.user().isEmpty()) {
+      settings.user(address.user(), address.secret());
+    }
+    return address.tls() || SystemTls.isEnabled() ? settings.tls(SystemTls.context()) : settings;
+  }
+
+  /** Waits for what is on its way. */
+  @Override
+  public void close() {
+    EscrowClient running;
+    starting.lock();
+    try {
+      closed = true;
+      running = client;
+      client = null;
+    } finally {
+      starting.unlock();
+    }
+    if (running != null) {
+      running.close();
+    }
+  }
+}
