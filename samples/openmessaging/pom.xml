@@ -16,8 +16,6 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <escrowmq.client-side>true</escrowmq.client-side>
-    <netty.version>4.1.130.Final</netty.version>
     <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
     <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
   </properties>
@@ -82,7 +80,6 @@
         <configuration>
           <systemPropertyVariables>
             <escrowmq.server.jar>${project.basedir}/../../mq-server/target/mq-server.jar</escrowmq.server.jar>
-            <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -1,42 +1,32 @@
 package io.escrowmq.openmessaging.core;
 
-import io.escrowmq.client.ClientShutdown;
-import java.util.Collections;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.SystemTls;
+import java.time.Duration;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.concurrent.Callable;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.client.ClientConfig;
-import org.apache.rocketmq.client.impl.MQClientAPIImpl;
-import org.apache.rocketmq.client.impl.MQClientManager;
-import org.apache.rocketmq.client.impl.factory.MQClientInstance;
-import org.apache.rocketmq.client.impl.mqclient.DoNothingClientRemotingProcessor;
-import org.apache.rocketmq.common.message.MessageQueue;
-import org.apache.rocketmq.remoting.CommandCustomHeader;
-import org.apache.rocketmq.remoting.netty.NettyClientConfig;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.remoting.protocol.route.BrokerData;
-import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
-import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
-/** Requests to the servers of an access point, through the official client. Thread-safe. */
+/** Requests to the servers of an access point, through the light client. Thread-safe. */
 public final class Connection implements AutoCloseable {
 
-  /** Any name does: what counts is that there is an answer. */
-  private static final String SOME_TOPIC = "TBW102";
+  private static final int CREATE_GROUP = 200;
+  private static final int GROUP_SETTINGS = 352;
 
-  private final MQClientAPIImpl api;
-  private final String servers;
-  private final int timeoutMs;
-  private final Runnable closing;
+  private final EscrowClient client;
+  private final Wire wire;
+  private final DriverSettings settings;
 
-  private Connection(MQClientAPIImpl api, DriverSettings settings, Runnable closing) {
-    this.api = api;
-    this.servers = settings.servers();
-    this.timeoutMs = settings.timeoutMs();
-    this.closing = closing;
+  private Connection(EscrowClient client, DriverSettings settings) {
+    this.client = client;
+    this.wire = new Wire(client);
+    this.settings = settings;
   }
 
   /**
@@ -45,19 +35,27 @@ public final class Connection implements AutoCloseable {
    * @throws DriverException if no server answers in time, or it does not know the user
    */
   public static Connection open(DriverSettings settings, Signer signer) {
-    ClientConfig config = new ClientConfig();
-    config.setNamesrvAddr(settings.servers());
-    NettyClientConfig network = new NettyClientConfig();
-    network.setUseTLS(config.isUseTLS());
-    network.setScanAvailableNameSrv(false);
-    MQClientAPIImpl api =
-        new MQClientAPIImpl(network, new DoNothingClientRemotingProcessor(null), signer, config);
-    api.updateNameServerAddressList(settings.servers());
-    api.start();
-    Connection connection =
-        new Connection(api, settings, () -> ClientShutdown.run(api, api::shutdown));
+    return open(settings, signer, DriverSettings.COMMON_ID);
+  }
+
+  /** The same for a producer with this id. */
+  static Connection open(DriverSettings settings, Signer signer, String producerGroup) {
+    String what = "the client did not start";
+    EscrowClient client =
+        Faults.translated(
+            what,
+            () -> {
+              EscrowClient.Builder builder =
+                  EscrowClient.at(settings.servers())
+                      .name(producerGroup)
+                      .timeout(Duration.ofMillis(settings.timeoutMs()));
+              return signer.start(
+                  SystemTls.isEnabled() ? builder.tls(SystemTls.context()) : builder);
+            });
+    Connection connection = new Connection(client, settings);
     try {
-      connection.reach();
+      // Any topic does: what counts is that there is an answer.
+      connection.brokers(Codes.TEMPLATE_TOPIC);
       return connection;
     } catch (DriverException e) {
       connection.close();
@@ -65,173 +63,106 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /**
-   * Starts an official producer or consumer. Its connections are these; closing this does not close
-   * them.
-   *
-   * @throws DriverException if no server answers in time, or it does not know the user; the client
-   *     is shut down then
-   */
-  public static Connection start(
-      ClientConfig client, DriverSettings settings, Act start, Runnable shutdown) {
-    try {
-      start.send();
-    } catch (Exception e) {
-      throw Faults.of("the client did not start", e);
-    }
-    MQClientInstance instance = MQClientManager.getInstance().getOrCreateMQClientInstance(client);
-    Connection connection = new Connection(instance.getMQClientAPIImpl(), settings, () -> {});
-    try {
-      connection.reach();
-      return connection;
-    } catch (DriverException e) {
-      ClientShutdown.run(connection.api, shutdown);
-      throw e;
-    }
+  /** For listeners. */
+  public EscrowClient client() {
+    return client;
+  }
+
+  Wire wire() {
+    return wire;
   }
 
   /**
-   * Looks whether there is a server.
-   *
-   * @throws DriverException if none answers in time, or it does not know the user
-   */
-  private void reach() {
-    try {
-      route(SOME_TOPIC);
-    } catch (DriverException e) {
-      if (e.problem() != Problem.NO_QUEUE) {
-        throw e;
-      }
-    }
-  }
-
-  /**
-   * Where the queues of a topic are.
+   * The partitions of a topic, in the order of their numbers.
    *
    * @throws DriverException if there is no such topic, or no answer
    */
-  public TopicRouteData route(String topic) {
-    return ask(
-        "no route to the queue " + topic + " from " + servers,
-        () -> api.getTopicRouteInfoFromNameServer(topic, timeoutMs, false));
-  }
-
-  /** The partitions of a topic, in the order of their numbers. */
-  public static List<MessageQueue> partitions(String topic, TopicRouteData route) {
-    return List.copyOf(
-        new TreeSet<>(MQClientInstance.topicRouteData2TopicSubscribeInfo(topic, route)));
+  public List<QueueName> partitions(String topic) {
+    List<QueueName> all = Faults.translated(noRoute(topic), () -> wire.readQueues(topic));
+    if (all.isEmpty() && brokers(topic).isEmpty()) {
+      throw Faults.of(noRoute(topic), Codes.NO_TOPIC, "it does not exist");
+    }
+    return all;
   }
 
   /**
-   * Number of a message's partition among those of its topic.
+   * The names of the brokers that have a topic; none if there is no such topic.
    *
-   * @return -1 if it is not among them
+   * @throws DriverException if there is no answer
    */
-  public static int numberOf(MessageQueue partition, List<MessageQueue> partitions) {
-    return Math.max(-1, Collections.binarySearch(partitions, partition));
+  public List<String> brokers(String topic) {
+    return Faults.translated(noRoute(topic), () -> wire.brokers(topic));
   }
 
-  /**
-   * Does something with the official client, whose methods throw several unrelated exceptions.
-   *
-   * @param what was not done, if it fails: "the queue was not created"
-   */
-  public <T> T ask(String what, Callable<T> request) {
-    try {
-      return request.call();
-    } catch (Exception e) {
-      throw Faults.of(what, e);
-    }
+  private String noRoute(String topic) {
+    return "no route to the queue " + topic + " from " + settings.servers();
   }
 
-  /** A request without a result. */
-  public interface Act {
-
-    /** Sends it, and waits for the answer. */
-    void send() throws Exception;
-  }
-
-  /** The same as {@link #ask} without a result. */
-  public void act(String what, Act request) {
-    try {
-      request.send();
-    } catch (Exception e) {
-      throw Faults.of(what, e);
-    }
-  }
-
-  /** The official client's requests. */
-  public MQClientAPIImpl api() {
-    return api;
+  /** {@code host:port} of a broker that a route has named. */
+  public String address(String broker) {
+    return wire.address(broker).toString();
   }
 
   /** Milliseconds for one request. */
   public int timeoutMs() {
-    return timeoutMs;
+    return settings.timeoutMs();
   }
 
-  /** Makes a consumer's id known to the brokers of a topic that create none by themselves. */
+  /**
+   * Makes a consumer's id known to the brokers of a topic that create none by themselves. A topic
+   * without a place is subscribed to all the same: it may come later.
+   */
   public void introduce(String topic, String group) {
-    try {
-      for (BrokerData broker : route(topic).getBrokerDatas()) {
-        introduceTo(broker.selectBrokerAddr(), group);
+    for (String broker : brokers(topic)) {
+      Request known = new Request(GROUP_SETTINGS).with("group", group);
+      if (await(
+                  "the consumer id " + group + " is not known",
+                  start(broker, known, Set.of(Codes.NO_GROUP)))
+              .code()
+          == Codes.NO_GROUP) {
+        createGroup(broker, group);
       }
-    } catch (DriverException e) {
-      // A topic without a place is subscribed to all the same: it may come later.
-      if (e.problem() != Problem.NO_QUEUE) {
-        throw e;
-      }
-    }
-  }
-
-  private void introduceTo(String address, String group) {
-    try {
-      act(
-          "the consumer id " + group + " is not known",
-          () -> api.getSubscriptionGroupConfig(address, group, timeoutMs));
-    } catch (DriverException e) {
-      if (e.problem() != Problem.NO_GROUP) {
-        throw e;
-      }
-      createGroup(address, group);
     }
   }
 
   /** Makes a consumer's id known to a broker. */
-  void createGroup(String address, String group) {
-    SubscriptionGroupConfig config = new SubscriptionGroupConfig();
-    config.setGroupName(group);
-    act(
+  void createGroup(String broker, String group) {
+    call(
         "the consumer id " + group + " is new, and was not accepted",
-        () -> api.createSubscriptionGroup(address, config, timeoutMs));
-  }
-
-  /** Sends one request, and waits until it succeeded. */
-  void call(String what, String address, int code, CommandCustomHeader header) {
-    await(what, start(address, code, header, 0));
-  }
-
-  /** Waits until a request succeeded. */
-  void await(String what, CompletableFuture<RemotingCommand> request) {
-    RemotingCommand answer = ask(what, () -> request.get(2L * timeoutMs, TimeUnit.MILLISECONDS));
-    if (answer.getCode() != ResponseCode.SUCCESS) {
-      throw Faults.of(what, answer.getCode(), answer.getRemark());
-    }
+        broker,
+        new Request(CREATE_GROUP).withBody("{\"groupName\":" + Json.quote(group) + "}"));
   }
 
   /**
-   * Sends one request.
+   * Asks a broker, and waits until that has succeeded.
    *
-   * @param waitMs how long the server may wait before it answers
+   * @param what was not done, if it fails: "the queue was not created"
    */
-  CompletableFuture<RemotingCommand> start(
-      String address, int code, CommandCustomHeader header, long waitMs) {
-    return api.getRemotingClient()
-        .invoke(address, RemotingCommand.createRequestCommand(code, header), timeoutMs + waitMs);
+  public Frame call(String what, String broker, Request request) {
+    return await(what, start(broker, request, Set.of()));
+  }
+
+  /** The same with any name server; that it has no such value is no failure. */
+  public Frame callNameServer(String what, Request request) {
+    return Faults.translated(what, () -> wire.askNameServer(request, "asking"));
+  }
+
+  /** Waits for what ends by itself. */
+  <T> T await(String what, CompletableFuture<T> request) {
+    return Faults.translated(what, () -> Wire.await(request));
+  }
+
+  /**
+   * Sends one request. What is attached to its answer must not block.
+   *
+   * @param others codes that are no failure either
+   */
+  CompletableFuture<Frame> start(String broker, Request request, Set<Integer> others) {
+    return wire.ask(broker, request, "the request", others);
   }
 
   @Override
   public void close() {
-    closing.run();
+    client.close();
   }
 }

@@ -1,14 +1,12 @@
 package io.escrowmq.openmessaging.core;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Receipt;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.common.message.MessageConst;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.remoting.protocol.header.AckMessageRequestHeader;
-import org.apache.rocketmq.remoting.protocol.header.ChangeInvisibleTimeRequestHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,20 +22,20 @@ public final class Delivery {
   private static final long LONGEST_DELAY_MS = TimeUnit.HOURS.toMillis(2);
 
   private final Connection connection;
-  private final String address;
   private final String group;
-  private final MessageExt message;
+  private final Fetched message;
+  private final Receipt receipt;
   private volatile boolean settled;
 
-  Delivery(Connection connection, String address, String group, MessageExt message) {
+  Delivery(Connection connection, String group, Fetched message, Receipt receipt) {
     this.connection = connection;
-    this.address = address;
+    this.receipt = receipt;
     this.group = group;
     this.message = message;
   }
 
   /** The message. */
-  public MessageExt message() {
+  public Fetched message() {
     return message;
   }
 
@@ -67,14 +65,11 @@ public final class Delivery {
 
   /** Sends the request; what this returns waits for the answer. */
   private Runnable startToAcknowledge() {
-    AckMessageRequestHeader header = new AckMessageRequestHeader();
-    header.setConsumerGroup(group);
-    header.setTopic(message.getTopic());
-    header.setQueueId(message.getQueueId());
-    header.setOffset(message.getQueueOffset());
-    header.setExtraInfo(handle());
-    CompletableFuture<RemotingCommand> request =
-        connection.start(address, RequestCode.ACK_MESSAGE, header, 0);
+    CompletableFuture<Frame> request =
+        connection.start(
+            message.broker(),
+            receipt.about(Codes.ACKNOWLEDGE_ONE, group, message.topic(), message.broker()),
+            Set.of());
     return () -> {
       connection.await(what("acknowledged"), request);
       settled = true;
@@ -82,14 +77,10 @@ public final class Delivery {
   }
 
   private void giveBack(long delayMs) {
-    ChangeInvisibleTimeRequestHeader header = new ChangeInvisibleTimeRequestHeader();
-    header.setConsumerGroup(group);
-    header.setTopic(message.getTopic());
-    header.setQueueId(message.getQueueId());
-    header.setOffset(message.getQueueOffset());
-    header.setExtraInfo(handle());
-    header.setInvisibleTime(delayMs);
-    connection.call(what("given back"), address, RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header);
+    connection.call(
+        what("given back"),
+        message.broker(),
+        receipt.change(group, message.topic(), message.broker(), delayMs));
     settled = true;
   }
 
@@ -99,7 +90,7 @@ public final class Delivery {
    * @param firstDelayMs for the first time; each further time takes twice as long, up to two hours
    */
   public void retryLater(int firstDelayMs) {
-    int times = Math.min(MOST_DOUBLINGS, message.getReconsumeTimes());
+    int times = Math.min(MOST_DOUBLINGS, message.earlierAttempts());
     try {
       giveBack(Math.min(LONGEST_DELAY_MS, (long) firstDelayMs << times));
     } catch (DriverException e) {
@@ -107,11 +98,7 @@ public final class Delivery {
     }
   }
 
-  private String handle() {
-    return message.getProperty(MessageConst.PROPERTY_POP_CK);
-  }
-
   private String what(String done) {
-    return "message " + message.getMsgId() + " of " + message.getTopic() + " was not " + done;
+    return "message " + message.id() + " of " + message.topic() + " was not " + done;
   }
 }

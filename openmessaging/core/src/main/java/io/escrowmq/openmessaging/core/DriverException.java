@@ -19,7 +19,7 @@ public final class DriverException extends RuntimeException {
     this.problem = problem;
   }
 
-  /** A problem that the official client reported. */
+  /** A problem that the client reported. */
   public DriverException(Problem problem, String message, Throwable cause) {
     super(message, cause);
     this.problem = problem;

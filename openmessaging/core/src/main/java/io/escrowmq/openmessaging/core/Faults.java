@@ -1,24 +1,29 @@
 package io.escrowmq.openmessaging.core;
 
-import java.util.concurrent.TimeoutException;
-import org.apache.rocketmq.client.common.ClientErrorCode;
-import org.apache.rocketmq.client.exception.MQBrokerException;
-import org.apache.rocketmq.client.exception.MQClientException;
-import org.apache.rocketmq.remoting.exception.RemotingException;
-import org.apache.rocketmq.remoting.exception.RemotingTimeoutException;
-import org.apache.rocketmq.remoting.exception.RemotingTooMuchRequestException;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.jspecify.annotations.Nullable;
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Codes;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.function.Supplier;
 
-/** Turns what the official client throws, and what servers answer, into cause and remedy. */
+/** Turns what the client throws, and what servers answer, into cause and remedy. */
 final class Faults {
 
-  /** An acknowledgement of a delivery that is no longer the newest one of its message. */
-  private static final int OUTDATED_DELIVERY = 208;
-
-  private static final int UNKNOWN = -1;
-
   private Faults() {}
+
+  /**
+   * Does something with the client.
+   *
+   * @param what was not done, if it fails, as the beginning of a sentence
+   */
+  static <T> T translated(String what, Supplier<T> action) {
+    try {
+      return action.get();
+    } catch (ClientException | IllegalArgumentException | IllegalStateException e) {
+      throw of(what, e);
+    }
+  }
 
   /**
    * The exception for a failure.
@@ -26,76 +31,54 @@ final class Faults {
    * @param what was tried, as the beginning of a sentence: "the message to orders was not sent"
    */
   static DriverException of(String what, Throwable failure) {
-    if (failure instanceof InterruptedException) {
-      Thread.currentThread().interrupt();
-      return new DriverException(Problem.TIMED_OUT, what + ": the thread was interrupted", failure);
-    }
-    int code = UNKNOWN;
-    Throwable cause = failure;
-    for (Throwable each = failure; each != null && code == UNKNOWN; each = each.getCause()) {
+    ClientException reported = null;
+    for (Throwable each = failure; each != null; each = each.getCause()) {
       if (each instanceof DriverException known) {
         return known;
       }
-      cause = each;
-      code = code(each);
+      reported = reported == null && each instanceof ClientException first ? first : reported;
     }
-    return of(what, code, text(cause), failure);
+    if (reported == null) { // the client refused by itself
+      return new DriverException(Problem.BAD_REQUEST, what + ": " + failure.getMessage(), failure);
+    }
+    int code = Wire.code(reported);
+    Problem problem = code == Codes.NONE ? unanswered(reported) : problem(code);
+    return new DriverException(
+        problem, what + ": " + reported.getMessage() + remedy(problem, code), reported);
   }
 
   /** The exception for an answer that refuses. */
-  static DriverException of(String what, int code, @Nullable String remark) {
-    return of(what, code, remark == null ? "code " + code : remark, null);
+  static DriverException of(String what, int code, String why) {
+    return new DriverException(problem(code), what + ": " + why + remedy(problem(code), code));
   }
 
-  private static DriverException of(
-      String what, int code, String why, @Nullable Throwable failure) {
-    Problem problem = problem(code);
-    String text = what + ": " + why + remedy(problem, code);
-    return failure == null
-        ? new DriverException(problem, text)
-        : new DriverException(problem, text, failure);
-  }
-
-  private static int code(Throwable failure) {
-    if (failure instanceof MQBrokerException refused) {
-      return refused.getResponseCode();
+  private static Problem unanswered(ClientException failure) {
+    if (failure.kind() == ClientException.Kind.BUSY) {
+      return Problem.BUSY;
     }
-    if (failure instanceof MQClientException refused) {
-      boolean noRoute = String.valueOf(refused.getErrorMessage()).startsWith("No route info");
-      return noRoute ? ClientErrorCode.NOT_FOUND_TOPIC_EXCEPTION : refused.getResponseCode();
-    }
-    if (failure instanceof RemotingTimeoutException
-        || failure instanceof RemotingTooMuchRequestException
-        || failure instanceof TimeoutException) {
-      return ClientErrorCode.ACCESS_BROKER_TIMEOUT;
-    }
-    return failure instanceof RemotingException
-        ? ClientErrorCode.CONNECT_BROKER_EXCEPTION
-        : UNKNOWN;
+    boolean broken =
+        failure.getCause() instanceof IOException
+            && !(failure.getCause() instanceof SocketTimeoutException);
+    return broken ? Problem.UNAVAILABLE : Problem.TIMED_OUT;
   }
 
   private static Problem problem(int code) {
     return switch (code) {
-      case ResponseCode.SYSTEM_BUSY, ResponseCode.FLOW_CONTROL -> Problem.BUSY;
-      case ResponseCode.MESSAGE_ILLEGAL -> Problem.BAD_MESSAGE;
-      case ResponseCode.SERVICE_NOT_AVAILABLE,
-          ClientErrorCode.CONNECT_BROKER_EXCEPTION,
-          ClientErrorCode.BROKER_NOT_EXIST_EXCEPTION ->
-          Problem.UNAVAILABLE;
-      case ResponseCode.NO_PERMISSION -> Problem.NOT_ALLOWED;
-      case ResponseCode.TOPIC_NOT_EXIST, ClientErrorCode.NOT_FOUND_TOPIC_EXCEPTION ->
-          Problem.NO_QUEUE;
-      case ResponseCode.SUBSCRIPTION_PARSE_FAILED -> Problem.BAD_SETTING;
-      case ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST -> Problem.NO_GROUP;
-      case OUTDATED_DELIVERY, ClientErrorCode.ACCESS_BROKER_TIMEOUT -> Problem.TIMED_OUT;
-      // The official client refused by itself.
-      case UNKNOWN -> Problem.BAD_REQUEST;
+      case Codes.BUSY, Codes.FLOW_CONTROL -> Problem.BUSY;
+      case Codes.MESSAGE_ILLEGAL -> Problem.BAD_MESSAGE;
+      case Codes.NOT_SERVING -> Problem.UNAVAILABLE;
+      case Codes.NO_PERMISSION -> Problem.NOT_ALLOWED;
+      case Codes.NO_TOPIC -> Problem.NO_QUEUE;
+      case Codes.WRONG_SELECTION -> Problem.BAD_SETTING;
+      case Codes.NO_GROUP -> Problem.NO_GROUP;
+      // A delivery that is no longer the newest one of its message.
+      case Codes.NO_MESSAGE -> Problem.TIMED_OUT;
       default -> Problem.SERVER_FAILED;
     };
   }
 
   private static String remedy(Problem problem, int code) {
-    if (code == OUTDATED_DELIVERY) {
+    if (code == Codes.NO_MESSAGE) {
       return ". The message is delivered again: acknowledge within ACK_TIMEOUT, or set a longer one";
     }
     return switch (problem) {
@@ -112,20 +95,5 @@ final class Faults {
       case BUSY -> ". Try again a little later";
       default -> "";
     };
-  }
-
-  /** Without the official client's links to pages about another server. */
-  private static String text(Throwable failure) {
-    String message =
-        failure instanceof MQClientException refused
-            ? refused.getErrorMessage()
-            : failure instanceof MQBrokerException refused
-                ? refused.getErrorMessage()
-                : failure.getMessage();
-    if (message == null || message.isBlank()) {
-      return failure.getClass().getSimpleName();
-    }
-    String first = message.strip().lines().findFirst().orElse("").strip();
-    return first.endsWith(".") ? first.substring(0, first.length() - 1) : first;
   }
 }

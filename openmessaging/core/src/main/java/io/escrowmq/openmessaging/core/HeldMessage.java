@@ -1,13 +1,10 @@
 package io.escrowmq.openmessaging.core;
 
-import java.net.UnknownHostException;
-import org.apache.rocketmq.client.impl.factory.MQClientInstance;
-import org.apache.rocketmq.client.producer.DefaultMQProducer;
-import org.apache.rocketmq.client.producer.SendResult;
-import org.apache.rocketmq.common.message.MessageDecoder;
-import org.apache.rocketmq.common.sysflag.MessageSysFlag;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.remoting.protocol.header.EndTransactionRequestHeader;
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.Request;
+import java.util.HexFormat;
 
 /**
  * A message that the server keeps until its transaction is decided. There is one decision: saying
@@ -16,22 +13,22 @@ import org.apache.rocketmq.remoting.protocol.header.EndTransactionRequestHeader;
 public final class HeldMessage {
 
   private final Connection connection;
-  private final MQClientInstance client;
   private final String group;
-  private final String topic;
-  private final SendResult stored;
+  private final QueueName queue;
+  private final String id;
+  private final Frame stored;
 
-  HeldMessage(DefaultMQProducer producer, Connection connection, String topic, SendResult stored) {
+  HeldMessage(Connection connection, String group, QueueName queue, String id, Frame stored) {
     this.connection = connection;
-    this.client = producer.getDefaultMQProducerImpl().getMqClientFactory();
-    this.group = producer.getProducerGroup();
-    this.topic = topic;
+    this.group = group;
+    this.queue = queue;
+    this.id = id;
     this.stored = stored;
   }
 
-  /** What the server said when it took the message. */
-  public SendResult stored() {
-    return stored;
+  /** The message's id. */
+  public String id() {
+    return id;
   }
 
   /**
@@ -40,7 +37,7 @@ public final class HeldMessage {
    * @throws DriverException if the transaction was rolled back before, or nobody knows
    */
   public void commit() {
-    decide(MessageSysFlag.TRANSACTION_COMMIT_TYPE, "committed");
+    decide(Codes.COMMIT, "committed");
   }
 
   /**
@@ -49,13 +46,13 @@ public final class HeldMessage {
    * @throws DriverException if the transaction was committed before, or nobody knows
    */
   public void rollback() {
-    decide(MessageSysFlag.TRANSACTION_ROLLBACK_TYPE, "rolled back");
+    decide(Codes.ROLLBACK, "rolled back");
   }
 
   private void decide(int decision, String word) {
-    String what = "transaction " + stored.getMsgId() + " is not " + word;
+    String what = "transaction " + id + " is not " + word;
     try {
-      connection.call(what, address(), RequestCode.END_TRANSACTION, header(decision));
+      connection.call(what, queue.broker(), request(decision));
     } catch (DriverException e) {
       boolean unknown = e.problem() == Problem.TIMED_OUT || e.problem() == Problem.UNAVAILABLE;
       throw new DriverException(
@@ -69,35 +66,18 @@ public final class HeldMessage {
     }
   }
 
-  private EndTransactionRequestHeader header(int decision) {
-    EndTransactionRequestHeader header = new EndTransactionRequestHeader();
-    header.setTopic(topic);
-    header.setProducerGroup(group);
-    header.setTransactionId(stored.getTransactionId());
-    header.setMsgId(stored.getMsgId());
-    header.setTranStateTableOffset(stored.getQueueOffset());
-    header.setCommitLogOffset(offset());
-    header.setCommitOrRollback(decision);
-    return header;
-  }
-
-  /** Where the server put the message is a part of the id that it gave. */
-  private long offset() {
-    try {
-      return MessageDecoder.decodeMessageId(stored.getOffsetMsgId()).getOffset();
-    } catch (UnknownHostException e) {
-      throw new DriverException(
-          Problem.SERVER_FAILED, "the server gave the message id " + stored.getOffsetMsgId(), e);
-    }
-  }
-
-  private String address() {
-    String broker = stored.getMessageQueue().getBrokerName();
-    String address = client.findBrokerAddressInPublish(broker);
-    if (address == null) {
-      throw new DriverException(
-          Problem.UNAVAILABLE, "the broker " + broker + " has no address at the moment");
-    }
-    return address;
+  private Request request(int decision) {
+    // Where the server put the message is the end of the id that it gave.
+    String place = stored.field("msgId");
+    return new Request(Codes.END_TRANSACTION)
+        .with("topic", queue.topic())
+        .with("producerGroup", group)
+        .with("transactionId", stored.field("transactionId"))
+        .with("msgId", id)
+        .with("tranStateTableOffset", stored.field("queueOffset"))
+        .with(
+            "commitLogOffset",
+            HexFormat.fromHexDigitsToLong(place, place.length() - 2 * Long.BYTES, place.length()))
+        .with("commitOrRollback", decision);
   }
 }

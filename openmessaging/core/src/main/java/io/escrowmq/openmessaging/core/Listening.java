@@ -210,7 +210,7 @@ public final class Listening implements AutoCloseable {
       log.warn(
           "The listener of {} failed; its messages are delivered again, beginning with {}",
           manner.name(),
-          batch.get(0).message().getMsgId(),
+          batch.get(0).message().id(),
           e);
       batch.stream()
           .filter(each -> !each.isSettled())

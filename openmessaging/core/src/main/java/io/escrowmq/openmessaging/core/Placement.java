@@ -1,8 +1,6 @@
 package io.escrowmq.openmessaging.core;
 
-import java.util.List;
-import java.util.TreeSet;
-import org.apache.rocketmq.common.message.MessageQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,18 +28,19 @@ public record Placement(int partition, @Nullable String orderingKey) {
     return partition < 0 && orderingKey == null;
   }
 
-  /** Chooses one. */
-  MessageQueue among(List<MessageQueue> partitions) {
-    List<MessageQueue> sorted = List.copyOf(new TreeSet<>(partitions));
-    if (partition >= sorted.size()) {
+  /** The number of one among so many. */
+  int among(int partitions) {
+    if (partition >= partitions) {
       throw new DriverException(
           Problem.BAD_MESSAGE,
           "the message wants partition %s, and the queue has %s, counted from 0"
-              .formatted(partition, sorted.size()));
+              .formatted(partition, partitions));
     }
-    return sorted.get(
-        partition >= 0
-            ? partition
-            : Math.floorMod(String.valueOf(orderingKey).hashCode(), sorted.size()));
+    if (isFree()) {
+      return ThreadLocalRandom.current().nextInt(partitions);
+    }
+    return partition >= 0
+        ? partition
+        : Math.floorMod(String.valueOf(orderingKey).hashCode(), partitions);
   }
 }

@@ -1,22 +1,23 @@
 package io.escrowmq.openmessaging.core;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Group;
+import io.escrowmq.light.internal.Receipt;
+import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.StoredMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.apache.rocketmq.client.consumer.PopCallback;
-import org.apache.rocketmq.client.consumer.PopResult;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.remoting.protocol.header.NotificationRequestHeader;
-import org.apache.rocketmq.remoting.protocol.header.PopMessageRequestHeader;
-import org.apache.rocketmq.remoting.protocol.route.BrokerData;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes messages of one queue, each for a time in which it has to be acknowledged. Waiting takes
@@ -24,15 +25,14 @@ import org.apache.rocketmq.remoting.protocol.route.BrokerData;
  */
 public final class Receiver implements AutoCloseable {
 
+  private static final Logger log = LoggerFactory.getLogger(Receiver.class);
+
   /** Most messages of one answer. */
   public static final int MOST_AT_ONCE = 32;
 
   /** Longer waiting is cut: a year. */
   public static final long LONGEST_WAIT_MS = TimeUnit.DAYS.toMillis(365);
 
-  private static final int ANY_QUEUE = -1;
-  private static final int FROM_THE_FIRST = 0;
-  private static final long LONGEST_NOTICE_MS = 10_000;
   private static final long ROUTE_AGE_MS = 30_000;
 
   /** A queue that does not exist yet is looked for again after this time. */
@@ -40,6 +40,7 @@ public final class Receiver implements AutoCloseable {
 
   private final Connection connection;
   private final Subscription subscription;
+  private final Group group;
   private final Map<String, CompletableFuture<Boolean>> notices = new ConcurrentHashMap<>();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private volatile Brokers brokers = new Brokers(List.of(), System.nanoTime());
@@ -54,12 +55,13 @@ public final class Receiver implements AutoCloseable {
   public record Subscription(
       String group, String topic, Supplier<Selection> selection, int ackTimeoutMs) {}
 
-  private record Brokers(List<BrokerData> all, long untilNanos) {}
+  private record Brokers(List<String> all, long untilNanos) {}
 
   /** Over a connection that stays the caller's. */
   public Receiver(Connection connection, Subscription subscription) {
     this.connection = connection;
     this.subscription = subscription;
+    this.group = new Group(subscription.group(), Group.Manner.POP, List.of());
   }
 
   /**
@@ -88,7 +90,7 @@ public final class Receiver implements AutoCloseable {
    * @throws DriverException if the server refuses, or cannot be reached
    */
   public List<Delivery> poll(int max) {
-    for (BrokerData broker : brokers()) {
+    for (String broker : brokers()) {
       List<Delivery> found = poll(broker, max);
       if (!found.isEmpty()) {
         return found;
@@ -99,26 +101,30 @@ public final class Receiver implements AutoCloseable {
 
   /** Waits until there may be messages, without taking them. */
   public void awaitNews(long waitMs) {
-    List<BrokerData> all = brokers();
-    long pollMs = Math.min(waitMs, all.isEmpty() ? MISSING_QUEUE_MS : LONGEST_NOTICE_MS);
+    List<String> all = brokers();
+    long pollMs = Math.min(waitMs, all.isEmpty() ? MISSING_QUEUE_MS : Group.WAIT_MS);
     List<CompletableFuture<Boolean>> news = new ArrayList<>(List.of(closed));
-    for (BrokerData broker : all) {
+    for (String broker : all) {
       news.add(
           notices.compute(
-              broker.getBrokerName(),
+              broker,
               (name, last) -> last == null || last.isDone() ? notice(broker, pollMs) : last));
     }
-    connection.ask(
-        "no messages of " + subscription.topic(),
-        () -> {
-          try {
-            CompletableFuture<Object> first =
-                CompletableFuture.anyOf(news.toArray(new CompletableFuture<?>[0]));
-            return first.get(pollMs, TimeUnit.MILLISECONDS);
-          } catch (TimeoutException nothingNew) {
-            return false;
-          }
-        });
+    try {
+      CompletableFuture.anyOf(news.toArray(new CompletableFuture<?>[0]))
+          .get(pollMs, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException nothingNew) {
+      log.trace("Nothing new in {}", subscription.topic(), nothingNew);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DriverException(Problem.TIMED_OUT, nothing() + ": the thread was interrupted", e);
+    } catch (ExecutionException e) {
+      throw Faults.of(nothing(), e);
+    }
+  }
+
+  private String nothing() {
+    return "no messages of " + subscription.topic();
   }
 
   /** Ends waiting. Messages that were taken can still be acknowledged. */
@@ -127,23 +133,20 @@ public final class Receiver implements AutoCloseable {
     closed.complete(false);
   }
 
-  private List<Delivery> poll(BrokerData broker, int max) {
-    String address = broker.selectBrokerAddr();
-    Selection selection = subscription.selection().get();
-    PopMessageRequestHeader header = new PopMessageRequestHeader();
-    header.setConsumerGroup(subscription.group());
-    header.setTopic(subscription.topic());
-    header.setQueueId(ANY_QUEUE);
-    header.setMaxMsgNums(Math.min(max, MOST_AT_ONCE));
-    header.setInvisibleTime(subscription.ackTimeoutMs());
-    header.setBornTime(System.currentTimeMillis());
-    header.setInitMode(FROM_THE_FIRST);
-    header.setExpType(selection.type());
-    header.setExp(selection.expression());
+  private List<Delivery> poll(String broker, int max) {
+    var selection = subscription.selection().get().of(subscription.topic());
+    Frame answer =
+        popped(
+            broker, group.pop(selection, Math.min(max, MOST_AT_ONCE), subscription.ackTimeoutMs()));
+    List<StoredMessage> messages =
+        answer.code() == Codes.SUCCESS ? StoredMessage.allOf(answer.body()) : List.of();
+    List<Receipt> receipts = messages.isEmpty() ? List.of() : Receipt.allOf(answer, messages);
     List<Delivery> wanted = new ArrayList<>();
-    for (MessageExt message : taken(broker.getBrokerName(), address, header)) {
-      Delivery delivery = new Delivery(connection, address, subscription.group(), message);
-      if (selection.takes(message)) {
+    for (int i = 0; i < messages.size(); i++) {
+      Delivery delivery =
+          new Delivery(
+              connection, group.name(), new Fetched(messages.get(i), broker), receipts.get(i));
+      if (selection.takes(messages.get(i))) {
         wanted.add(delivery);
       } else {
         delivery.acknowledge();
@@ -152,97 +155,44 @@ public final class Receiver implements AutoCloseable {
     return wanted;
   }
 
-  private List<MessageExt> taken(String broker, String address, PopMessageRequestHeader header) {
+  private Frame popped(String broker, Request pop) {
     try {
-      return take(broker, address, header);
+      return connection.await(
+          nothing(),
+          connection.start(broker, pop.within(Request.USUAL_LIMIT_MS), Codes.NOTHING_POPPED));
     } catch (DriverException e) {
       if (e.problem() != Problem.NO_GROUP) {
-        // The broker may have got another address.
+        // The broker may no longer have the queue.
         brokers = new Brokers(brokers.all(), System.nanoTime());
         throw e;
       }
-      connection.createGroup(address, subscription.group());
-      return take(broker, address, header);
+      connection.createGroup(broker, group.name());
+      return connection.await(nothing(), connection.start(broker, pop, Codes.NOTHING_POPPED));
     }
   }
 
-  private List<MessageExt> take(String broker, String address, PopMessageRequestHeader header) {
-    Popped popped = new Popped();
-    PopResult result =
-        connection.ask(
-            "no messages of " + subscription.topic(),
-            () -> {
-              connection
-                  .api()
-                  .popMessageAsync(broker, address, header, connection.timeoutMs(), popped);
-              return popped.result.get(2L * connection.timeoutMs(), TimeUnit.MILLISECONDS);
-            });
-    List<MessageExt> messages = result.getMsgFoundList();
-    return messages == null ? List.of() : messages;
+  private CompletableFuture<Boolean> notice(String broker, long pollMs) {
+    Request request =
+        group.notification(subscription.selection().get().of(subscription.topic()), pollMs);
+    return connection.start(broker, request, Set.of()).thenApply(Receiver::hasNews);
   }
 
-  private CompletableFuture<Boolean> notice(BrokerData broker, long pollMs) {
-    Selection selection = subscription.selection().get();
-    NotificationRequestHeader header = new NotificationRequestHeader();
-    header.setConsumerGroup(subscription.group());
-    header.setTopic(subscription.topic());
-    header.setQueueId(ANY_QUEUE);
-    header.setPollTime(pollMs);
-    header.setBornTime(System.currentTimeMillis());
-    header.setExpType(selection.type());
-    header.setExp(selection.expression());
-    return connection
-        .start(broker.selectBrokerAddr(), RequestCode.NOTIFICATION, header, pollMs)
-        .thenApply(this::hasNews);
-  }
-
-  private boolean hasNews(RemotingCommand answer) {
-    if (answer.getCode() != ResponseCode.SUCCESS) {
-      throw Faults.of(
-          "no messages of " + subscription.topic(), answer.getCode(), answer.getRemark());
-    }
-    if (Boolean.parseBoolean(answer.getExtFields().get("pollingFull"))) {
+  private static boolean hasNews(Frame answer) {
+    if (Boolean.parseBoolean(answer.field("pollingFull"))) {
       throw new DriverException(
           Problem.BUSY, "too many consumers wait at the server. Try again a little later");
     }
-    return Boolean.parseBoolean(answer.getExtFields().get("hasMsg"));
+    return Boolean.parseBoolean(answer.field("hasMsg"));
   }
 
-  private List<BrokerData> brokers() {
+  private List<String> brokers() {
     Brokers known = brokers;
     if (System.nanoTime() - known.untilNanos() >= 0) {
-      List<BrokerData> all = located();
+      List<String> all = connection.brokers(subscription.topic());
       long ageMs = all.isEmpty() ? MISSING_QUEUE_MS : ROUTE_AGE_MS;
       known = new Brokers(all, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ageMs));
       brokers = known;
     }
     return known.all();
-  }
-
-  private List<BrokerData> located() {
-    try {
-      return List.copyOf(connection.route(subscription.topic()).getBrokerDatas());
-    } catch (DriverException e) {
-      if (e.problem() == Problem.NO_QUEUE) {
-        return List.of();
-      }
-      throw e;
-    }
-  }
-
-  /** Completes a future with what the official client calls back. */
-  private static final class Popped implements PopCallback {
-
-    private final CompletableFuture<PopResult> result = new CompletableFuture<>();
-
-    @Override
-    public void onSuccess(PopResult found) {
-      result.complete(found);
-    }
-
-    @Override
-    public void onException(Throwable cause) {
-      result.completeExceptionally(cause);
-    }
   }
 }

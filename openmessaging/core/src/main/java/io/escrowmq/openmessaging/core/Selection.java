@@ -1,39 +1,30 @@
 package io.escrowmq.openmessaging.core;
 
-import java.util.Arrays;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.apache.rocketmq.common.filter.ExpressionType;
-import org.apache.rocketmq.common.message.Message;
-
 /**
  * Which messages of a queue a consumer wants.
  *
- * @param type {@code TAG} or {@code SQL92}
- * @param expression {@code "a || b"}, {@code "*"}, or a condition on properties
+ * @param isCondition whether it is one on properties, in SQL; else it is {@code "a || b"} or {@code
+ *     "*"}
  */
-public record Selection(String type, String expression) {
+public record Selection(boolean isCondition, String expression) {
 
   /** Every message. */
-  public static final Selection ALL = new Selection(ExpressionType.TAG, "*");
+  public static final Selection ALL = tags("*");
 
   /** Those with one of these tags. */
   public static Selection tags(String expression) {
-    return expression.isBlank() ? ALL : new Selection(ExpressionType.TAG, expression.strip());
+    return new Selection(false, expression);
   }
 
   /** Those whose properties meet a condition. */
   public static Selection sql(String condition) {
-    return condition.isBlank() ? ALL : new Selection(ExpressionType.SQL92, condition.strip());
+    return new Selection(true, condition);
   }
 
-  /** Whether a message is really wanted: servers compare tags by their hashes only. */
-  boolean takes(Message message) {
-    if (type.equals(ExpressionType.SQL92) || expression.equals("*")) {
-      return true;
-    }
-    Set<String> tags =
-        Arrays.stream(expression.split("\\|\\|")).map(String::strip).collect(Collectors.toSet());
-    return tags.contains(String.valueOf(message.getTags()));
+  /** The same for the client. */
+  public io.escrowmq.light.internal.Selection of(String topic) {
+    return isCondition
+        ? io.escrowmq.light.internal.Selection.where(topic, expression)
+        : io.escrowmq.light.internal.Selection.tags(topic, expression);
   }
 }

@@ -1,28 +1,25 @@
 package io.escrowmq.openmessaging.core;
 
-import io.escrowmq.client.ClientShutdown;
+import io.escrowmq.light.Outcome;
+import io.escrowmq.light.Sent;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.Request;
+import java.io.ByteArrayOutputStream;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import org.apache.rocketmq.client.exception.MQBrokerException;
-import org.apache.rocketmq.client.impl.factory.MQClientInstance;
-import org.apache.rocketmq.client.impl.producer.TopicPublishInfo;
-import org.apache.rocketmq.client.producer.DefaultMQProducer;
-import org.apache.rocketmq.client.producer.LocalTransactionState;
-import org.apache.rocketmq.client.producer.MessageQueueSelector;
-import org.apache.rocketmq.client.producer.SendCallback;
-import org.apache.rocketmq.client.producer.SendResult;
-import org.apache.rocketmq.client.producer.TransactionMQProducer;
-import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageConst;
-import org.apache.rocketmq.common.message.MessageExt;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,16 +32,22 @@ public final class Sender implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Sender.class);
 
-  private static final MessageQueueSelector CHOICE =
-      (partitions, message, placement) -> ((Placement) placement).among(partitions);
+  /** The system flag of a half message. */
+  private static final int HALF = 4;
 
-  private final DefaultMQProducer producer;
+  /** As many as the client lets single messages be. */
+  private static final int MOST_BATCHES = 8_192;
+
   private final Connection connection;
-  private final Set<Answer> inFlight = ConcurrentHashMap.newKeySet();
+  private final Wire wire;
+  private final String group;
+  private final String host = ownAddress();
+  private final Semaphore batches = new Semaphore(MOST_BATCHES);
 
-  private Sender(DefaultMQProducer producer, Connection connection) {
-    this.producer = producer;
+  private Sender(Connection connection, String group) {
     this.connection = connection;
+    this.wire = connection.wire();
+    this.group = group;
   }
 
   /**
@@ -58,26 +61,26 @@ public final class Sender implements AutoCloseable {
       DriverSettings settings,
       Signer signer,
       String group,
-      @Nullable Function<MessageExt, LocalTransactionState> checks) {
-    DefaultMQProducer producer =
-        checks == null
-            ? new DefaultMQProducer(group, signer)
-            : new TransactionMQProducer(group, signer);
-    if (producer instanceof TransactionMQProducer answering && checks != null) {
-      answering.setTransactionListener(new Checks(checks));
-    }
-    producer.setNamesrvAddr(settings.servers());
-    producer.setInstanceName("openmessaging-" + UUID.randomUUID());
-    producer.setSendMsgTimeout(settings.timeoutMs());
-    producer.setMqClientApiTimeout(settings.timeoutMs());
-    producer.setMaxMessageSize(LONGEST_BODY);
-    Connection connection =
-        Connection.start(producer, settings, producer::start, producer::shutdown);
-    Sender sender = new Sender(producer, connection);
+      @Nullable Function<Fetched, Outcome> checks) {
+    Connection connection = Connection.open(settings, signer, group);
     if (checks != null) {
-      sender.meetBrokers(producer.getDefaultMQProducerImpl().getMqClientFactory());
+      connection.wire().answerFor(group, held -> checks.apply(new Fetched(held, "")));
     }
-    return sender;
+    return new Sender(connection, group);
+  }
+
+  private static String ownAddress() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NetworkInterface::inetAddresses)
+          .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
+          .findFirst()
+          .orElseGet(InetAddress::getLoopbackAddress)
+          .getHostAddress();
+    } catch (SocketException e) {
+      log.debug("This machine does not tell its addresses", e);
+      return InetAddress.getLoopbackAddress().getHostAddress();
+    }
   }
 
   /** For other requests over the same connections. */
@@ -85,30 +88,25 @@ public final class Sender implements AutoCloseable {
     return connection;
   }
 
-  /** Address of this machine, as the official client finds it. */
+  /** An address of this machine. */
   public String host() {
-    return producer.getClientIP();
+    return host;
   }
 
-  /** Id of the producer. */
-  public String group() {
-    return producer.getProducerGroup();
+  /** For a message; no other has it. */
+  public String newId() {
+    return wire.newId();
   }
 
   /**
    * Sends, and waits until the message is stored.
    *
+   * @return its id
    * @throws DriverException if it is not known to be stored
    */
-  public SendResult send(Message message, Placement placement) {
-    check(message);
-    try {
-      return placement.isFree()
-          ? producer.send(message)
-          : producer.send(message, CHOICE, placement);
-    } catch (Exception e) { // the official client throws four unrelated kinds
-      throw failed(message.getTopic(), e);
-    }
+  public String send(Draft message, Placement placement) {
+    return Faults.translated(
+        unstored(message), () -> connection.client().send(message.outgoing(placement)).id());
   }
 
   /**
@@ -116,55 +114,61 @@ public final class Sender implements AutoCloseable {
    *
    * @throws DriverException if they are not known to be stored
    */
-  public SendResult send(List<Message> messages) {
-    messages.forEach(Sender::check);
-    try {
-      return producer.send(messages);
-    } catch (Exception e) { // as above
-      throw failed(messages.get(0).getTopic(), e);
-    }
+  public void send(List<Draft> messages) {
+    connection.await(unstored(messages.get(0)), batch(messages));
   }
 
-  /** Sends without waiting. The future fails with a {@link DriverException}. */
-  public CompletableFuture<SendResult> sendAsync(Message message, Placement placement) {
-    Answer answer = new Answer(message.getTopic());
-    try {
-      check(message);
-      if (placement.isFree()) {
-        producer.send(message, answer);
-      } else {
-        producer.send(message, CHOICE, placement, answer);
-      }
-    } catch (Exception e) { // as above
-      answer.onException(e);
-    }
-    return answer.result;
+  /** Sends without waiting. The future has the id, or fails with a {@link DriverException}. */
+  public CompletableFuture<String> sendAsync(Draft message, Placement placement) {
+    return translated(
+        message, () -> wire.sendPaced(message.outgoing(placement)).thenApply(Sent::id));
   }
 
   /** Sends messages of one topic together, without waiting. */
-  public CompletableFuture<SendResult> sendAsync(List<Message> messages) {
-    Answer answer = new Answer(messages.get(0).getTopic());
-    try {
-      messages.forEach(Sender::check);
-      producer.send(messages, answer);
-    } catch (Exception e) { // as above
-      answer.onException(e);
-    }
-    return answer.result;
+  public CompletableFuture<?> sendAsync(List<Draft> messages) {
+    return translated(messages.get(0), () -> wire.told(batch(messages)));
   }
 
-  /** Sends, and never hears whether the message was stored. */
-  public void sendOneway(Message message, Placement placement) {
-    check(message);
+  private static <T> CompletableFuture<T> translated(
+      Draft first, Supplier<CompletableFuture<T>> sending) {
     try {
-      if (placement.isFree()) {
-        producer.sendOneway(message);
-      } else {
-        producer.sendOneway(message, CHOICE, placement);
-      }
-    } catch (Exception e) { // as above
-      throw failed(message.getTopic(), e);
+      return Faults.translated(unstored(first), sending)
+          .exceptionallyCompose(
+              failure -> CompletableFuture.failedFuture(Faults.of(unstored(first), failure)));
+    } catch (DriverException e) {
+      return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Sends without waiting; only the log hears if the message is lost. */
+  public void sendOneway(Draft message, Placement placement) {
+    CompletableFuture<?> unused =
+        sendAsync(message, placement)
+            .exceptionally(failure -> {
+              log.warn("A message that was sent one way is lost", failure);
+              return "";
+            });
+  }
+
+  private CompletableFuture<Frame> batch(List<Draft> messages) {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    for (Draft message : messages) {
+      message.id(wire);
+      body.writeBytes(message.inBatch());
+    }
+    if (!batches.tryAcquire()) {
+      throw Faults.of(
+          unstored(messages.get(0)),
+          Codes.BUSY,
+          MOST_BATCHES + " lists of this producer are unanswered");
+    }
+    return queueOf(messages.get(0), Placement.ANYWHERE)
+        .thenCompose(queue ->
+            connection.start(
+                queue.broker(),
+                request(queue, 0).with("batch", true).withBody(body.toByteArray()),
+                Set.of()))
+        .whenComplete((answer, failure) -> batches.release());
   }
 
   /**
@@ -173,113 +177,40 @@ public final class Sender implements AutoCloseable {
    *
    * @throws DriverException if it is not known to be kept
    */
-  public HeldMessage hold(Message message, Placement placement) {
-    MessageAccessor.putProperty(message, MessageConst.PROPERTY_TRANSACTION_PREPARED, "true");
-    MessageAccessor.putProperty(message, MessageConst.PROPERTY_PRODUCER_GROUP, group());
-    return new HeldMessage(producer, connection, message.getTopic(), send(message, placement));
+  public HeldMessage hold(Draft message, Placement placement) {
+    message.put("TRAN_MSG", "true");
+    message.put(Properties.PRODUCER_GROUP, group);
+    String id = message.id(wire);
+    QueueName queue = connection.await(unstored(message), queueOf(message, placement));
+    Request half =
+        request(queue, HALF).with("properties", message.propertiesText()).withBody(message.body());
+    return new HeldMessage(
+        connection, group, queue, id, connection.call(unstored(message), queue.broker(), half));
+  }
+
+  private CompletableFuture<QueueName> queueOf(Draft message, Placement placement) {
+    return wire.writeQueues(message.topic()).thenApply(all -> all.get(placement.among(all.size())));
+  }
+
+  private Request request(QueueName queue, int systemFlag) {
+    return new Request(Codes.SEND)
+        .sending(group, queue.topic(), queue.id(), System.currentTimeMillis(), systemFlag);
+  }
+
+  private static String unstored(Draft message) {
+    return "the message to " + message.topic() + " is not known to be stored";
   }
 
   /** Waits for answers to what was sent without waiting, then closes the connections. */
   @Override
   public void close() {
-    CompletableFuture<Void> answered =
-        CompletableFuture.allOf(
-            inFlight.stream().map(each -> each.result).toArray(CompletableFuture<?>[]::new));
     try {
-      answered.get(connection.timeoutMs(), TimeUnit.MILLISECONDS);
+      if (batches.tryAcquire(MOST_BATCHES, connection.timeoutMs(), TimeUnit.MILLISECONDS)) {
+        batches.release(MOST_BATCHES);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      log.debug("Messages were under way without success when their producer was closed", e);
     }
-    ClientShutdown.run(connection.api(), producer::shutdown);
-    DriverException closed =
-        new DriverException(
-            Problem.TIMED_OUT, "the producer was closed before the server had answered");
-    inFlight.forEach(each -> each.result.completeExceptionally(closed));
-  }
-
-  private static void check(Message message) {
-    byte[] body = message.getBody();
-    if (body == null || body.length == 0) {
-      throw new DriverException(
-          Problem.NO_BODY,
-          "the message to " + message.getTopic() + " has no body: give it at least one byte");
-    }
-    if (body.length > LONGEST_BODY) {
-      throw new DriverException(
-          Problem.BODY_TOO_LARGE,
-          ("the message to %s has %s bytes, and at most %s are possible: send several, or"
-                  + " the place where the data is")
-              .formatted(message.getTopic(), body.length, LONGEST_BODY));
-    }
-  }
-
-  /** A missing queue looks to the official client like a missing server: asks which it is. */
-  private DriverException failed(String topic, Throwable cause) {
-    DriverException known =
-        Faults.of("the message to " + topic + " is not known to be stored", cause);
-    if (known.problem() == Problem.NO_QUEUE && !(cause instanceof MQBrokerException)) {
-      try {
-        connection.route(topic);
-      } catch (DriverException e) {
-        return e.problem() == Problem.NO_QUEUE ? known : e;
-      }
-    }
-    return known;
-  }
-
-  /**
-   * Makes this producer known to every broker, also to those that it never sent to: each may have
-   * questions about messages that its predecessors left. The official client greets brokers that it
-   * has a route to, and a broker's name is a topic with a route.
-   */
-  private void meetBrokers(MQClientInstance client) {
-    try {
-      Set<String> brokers =
-          client
-              .getMQClientAPIImpl()
-              .getBrokerClusterInfo(connection.timeoutMs())
-              .getBrokerAddrTable()
-              .keySet();
-      for (String broker : brokers) {
-        producer
-            .getDefaultMQProducerImpl()
-            .getTopicPublishInfoTable()
-            .putIfAbsent(broker, new TopicPublishInfo());
-        client.updateTopicRouteInfoFromNameServer(broker);
-      }
-      client.sendHeartbeatToAllBrokerWithLock();
-    } catch (Exception e) { // as above
-      log.info(
-          "The producer {} is asked about transactions of its predecessors only after its first"
-              + " message, because it cannot see the list of brokers: {}",
-          group(),
-          e.getMessage());
-    }
-  }
-
-  /** Completes a future with what the official client calls back. */
-  private final class Answer implements SendCallback {
-
-    private final String topic;
-    private final CompletableFuture<SendResult> result = new CompletableFuture<>();
-
-    Answer(String topic) {
-      this.topic = topic;
-      inFlight.add(this);
-    }
-
-    @Override
-    public void onSuccess(SendResult stored) {
-      inFlight.remove(this);
-      result.complete(stored);
-    }
-
-    @Override
-    public void onException(Throwable cause) {
-      inFlight.remove(this);
-      result.completeExceptionally(failed(topic, cause));
-    }
+    connection.close();
   }
 }

@@ -1,43 +1,42 @@
 package io.escrowmq.openmessaging.core;
 
-import org.apache.rocketmq.acl.common.AclClientRPCHook;
-import org.apache.rocketmq.acl.common.SessionCredentials;
-import org.apache.rocketmq.remoting.RPCHook;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Wire;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Signs requests, if there is a user. Another user can take over while connections are open.
- * Thread-safe.
- */
-public final class Signer implements RPCHook {
+/** The user of a producer or a consumer. Another one can take over while connections are open. */
+public final class Signer {
 
-  private volatile @Nullable RPCHook current;
+  private String user;
+  private String secret;
+  private @Nullable Wire open;
 
   /** For the user of the settings. */
   public Signer(DriverSettings settings) {
-    use(settings.user(), settings.secret());
+    this.user = settings.user();
+    this.secret = settings.secret();
   }
 
   /**
-   * Signs as this user from now on.
+   * Signs as this user from now on. Thread-safe.
    *
-   * @param user empty if the servers ask nobody who they are
+   * @param name empty if the servers ask nobody who they are
    */
-  public void use(String user, String secret) {
-    current = user.isEmpty() ? null : new AclClientRPCHook(new SessionCredentials(user, secret));
-  }
-
-  @Override
-  public void doBeforeRequest(String address, RemotingCommand request) {
-    RPCHook hook = current;
-    if (hook != null) {
-      hook.doBeforeRequest(address, request);
+  public synchronized void use(String name, String newSecret) {
+    if (!name.isEmpty() && newSecret.isEmpty()) {
+      throw new DriverException(Problem.BAD_SETTING, "the user " + name + " has no secret");
+    }
+    user = name;
+    secret = newSecret;
+    if (open != null) {
+      open.signAs(name, newSecret);
     }
   }
 
-  @Override
-  public void doAfterResponse(String address, RemotingCommand request, RemotingCommand response) {
-    // Answers are not signed.
+  /** Starts a client that signs as this says. */
+  synchronized EscrowClient start(EscrowClient.Builder settings) {
+    EscrowClient client = (user.isEmpty() ? settings : settings.user(user, secret)).start();
+    open = new Wire(client);
+    return client;
   }
 }

@@ -1,9 +1,13 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.escrowmq.client.ClientShutdown;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Verdict;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Group;
 import io.escrowmq.openmessaging.core.Connection;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
+import io.escrowmq.openmessaging.core.Fetched;
 import io.escrowmq.openmessaging.core.Problem;
 import io.escrowmq.openmessaging.core.Selection;
 import io.openmessaging.api.MessageSelector;
@@ -12,38 +16,35 @@ import io.openmessaging.api.order.GenericMessageOrderListener;
 import io.openmessaging.api.order.MessageOrderListener;
 import io.openmessaging.api.order.OrderAction;
 import io.openmessaging.api.order.OrderConsumer;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
-import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
-import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
-import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
-import org.apache.rocketmq.client.impl.factory.MQClientInstance;
-import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Receives the messages of each partition one after the other: a message that fails is repeated,
- * and those behind it wait. Over the official consumer, whose members own partitions. Thread-safe.
+ * and those behind it wait. Consumers of one id share out the partitions. Thread-safe.
  */
-final class EscrowOrderConsumer extends Service<EscrowOrderConsumer.Running>
-    implements OrderConsumer {
+final class EscrowOrderConsumer extends Service<Connection> implements OrderConsumer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowOrderConsumer.class);
 
-  private static final long DRAIN_MS = 20_000;
   private static final int LONGEST_PAUSE_MS = 30_000;
 
   private final Payloads payloads;
   private final Map<String, Subscription> subscriptions = new ConcurrentHashMap<>();
 
-  record Running(DefaultMQPushConsumer consumer, Connection connection) {}
+  /** Of all topics. Guarded by this object, as is the next one. */
+  private io.escrowmq.light.@Nullable Subscription listening;
 
-  private record Subscription(Selection selection, Function<MessageExt, OrderAction> listener) {}
+  /** Another selection of topics is listened to only when the last one has ended. */
+  private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(true);
+
+  private record Subscription(Selection selection, Function<Fetched, OrderAction> listener) {}
 
   EscrowOrderConsumer(DriverSettings settings, Payloads payloads) {
     super(settings);
@@ -51,39 +52,22 @@ final class EscrowOrderConsumer extends Service<EscrowOrderConsumer.Running>
   }
 
   @Override
-  synchronized Running open() {
-    DefaultMQPushConsumer consumer =
-        new DefaultMQPushConsumer(
-            settings().consumerId(), signer(), new AllocateMessageQueueAveragely());
-    OfficialConsumers.configure(consumer, settings());
-    consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-    consumer.setConsumeMessageBatchMaxSize(1);
-    consumer.setConsumeThreadMin(settings().concurrency());
-    consumer.setConsumeThreadMax(settings().concurrency());
-    consumer.setSuspendCurrentQueueTimeMillis(
-        Math.min(LONGEST_PAUSE_MS, settings().retryDelayMs()));
-    consumer.setAwaitTerminationMillisWhenShutdown(DRAIN_MS);
-    consumer.registerMessageListener(
-        (MessageListenerOrderly)
-            (messages, context) ->
-                messages.stream().allMatch(this::deliver)
-                    ? ConsumeOrderlyStatus.SUCCESS
-                    : ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT);
-    Running starting =
-        new Running(
-            consumer, Connection.start(consumer, settings(), consumer::start, consumer::shutdown));
+  synchronized Connection open() {
+    Connection opening = Connection.open(settings(), signer());
     try {
-      subscriptions.forEach((topic, wish) -> subscribe(starting, topic, wish.selection()));
-      return starting;
+      subscriptions.keySet().forEach(topic -> opening.introduce(topic, settings().consumerId()));
+      begin(opening);
+      return opening;
     } catch (DriverException e) {
-      close(starting);
+      opening.close();
       throw e;
     }
   }
 
   @Override
-  void close(Running ending) {
-    ClientShutdown.run(ending.connection().api(), ending.consumer()::shutdown);
+  void close(Connection ending) {
+    listening = null;
+    ending.close();
   }
 
   @Override
@@ -128,58 +112,98 @@ final class EscrowOrderConsumer extends Service<EscrowOrderConsumer.Running>
   }
 
   private synchronized void listen(
-      String topic, Selection selection, Function<MessageExt, OrderAction> listener) {
+      String topic, Selection selection, Function<Fetched, OrderAction> listener) {
     Errors.run(() -> {
       if (topic == null || topic.isBlank()) {
         throw new DriverException(Problem.BAD_REQUEST, "the name of the topic is missing");
       }
-      subscriptions.put(topic, new Subscription(selection, listener));
-      Running now = now();
+      Connection now = now();
       if (now != null) {
-        subscribe(now, topic, selection);
+        now.introduce(topic, settings().consumerId());
       }
+      subscriptions.put(topic, new Subscription(selection, listener));
+      change();
     });
-  }
-
-  private void subscribe(Running now, String topic, Selection selection) {
-    DefaultMQPushConsumer consumer = now.consumer();
-    Connection connection = now.connection();
-    connection.introduce(topic, settings().consumerId());
-    connection.act(
-        "the topic " + topic + " is not subscribed to",
-        () -> {
-          consumer.subscribe(topic, Selections.official(selection));
-          // By itself the official client would find the topic's partitions half a minute later.
-          MQClientInstance client = consumer.getDefaultMQPushConsumerImpl().getmQClientFactory();
-          client.updateTopicRouteInfoFromNameServer(topic);
-          client.rebalanceImmediately();
-        });
   }
 
   @Override
   public synchronized void unsubscribe(String topic) {
     subscriptions.remove(topic);
-    Running now = now();
+    change();
+  }
+
+  /** Does not wait: a listener may call it. */
+  private void change() {
+    Connection now = now();
+    io.escrowmq.light.Subscription former = listening;
+    listening = null;
+    if (former != null) {
+      Wire.beginToClose(former);
+    }
     if (now != null) {
-      now.consumer().unsubscribe(topic);
+      lastChange =
+          lastChange
+              .thenRunAsync(
+                  () -> replace(former, now),
+                  task -> new Thread(task, "openmessaging-subscribing").start())
+              .exceptionally(why -> {
+                log.error("The consumer {} receives nothing", settings().consumerId(), why);
+                return null;
+              });
     }
   }
 
-  private boolean deliver(MessageExt message) {
-    Subscription subscription = subscriptions.get(message.getTopic());
-    if (subscription == null) {
-      // Unsubscribed a moment ago: whoever gets the partition next gets the message.
-      return false;
+  private void replace(io.escrowmq.light.@Nullable Subscription former, Connection connection) {
+    if (former != null) {
+      former.close();
     }
-    try {
-      return subscription.listener().apply(message) == OrderAction.Success;
-    } catch (RuntimeException | Error e) { // whatever the application throws
+    synchronized (this) {
+      if (connection.equals(now())) {
+        begin(connection);
+      }
+    }
+  }
+
+  private void begin(Connection connection) {
+    if (listening == null && !subscriptions.isEmpty()) {
+      var selections =
+          subscriptions.entrySet().stream()
+              .map(it -> it.getValue().selection().of(it.getKey()))
+              .toList();
+      Verdict again =
+          Verdict.retryAfter(
+              Duration.ofMillis(Math.min(LONGEST_PAUSE_MS, settings().retryDelayMs())));
+      listening =
+          connection
+              .client()
+              .listen(
+                  Wire.listening(new Group(settings().consumerId(), Group.Manner.PULL, selections))
+                      .ordered()
+                      .concurrency(settings().concurrency())
+                      .onFailure((message, failure) -> failed(message, failure, again)),
+                  this::deliver);
+    }
+  }
+
+  private void deliver(Received message) throws NotNow {
+    Subscription subscription = subscriptions.get(message.topic());
+    // Unsubscribed a moment ago: whoever gets the partition next gets the message.
+    if (subscription == null
+        || subscription.listener().apply(Fetched.of(message)) != OrderAction.Success) {
+      throw new NotNow();
+    }
+  }
+
+  private static Verdict failed(Received message, Throwable failure, Verdict again) {
+    if (!(failure instanceof NotNow)) {
       log.warn(
-          "The listener of {} failed on message {}: it is repeated, and what follows it waits",
-          message.getTopic(),
-          message.getMsgId(),
-          e);
-      return false;
+          "The listener failed on {}: it is repeated, and what follows it waits", message, failure);
     }
+    return again;
+  }
+
+  /** The message is to be repeated, and nothing is wrong. */
+  private static final class NotNow extends Exception {
+    private static final long serialVersionUID = 1L;
   }
 }

@@ -53,8 +53,7 @@ final class EscrowProducer extends SendingService implements Producer {
                 callbacks);
   }
 
-  private CompletableFuture<org.apache.rocketmq.client.producer.SendResult> started(
-      Message message) {
+  private CompletableFuture<String> started(Message message) {
     try {
       var mapped = MessageMapping.toServer(message);
       return running().sendAsync(mapped, MessageMapping.placement(mapped));
@@ -66,11 +65,11 @@ final class EscrowProducer extends SendingService implements Producer {
   private static void tell(
       Message message,
       SendCallback callback,
-      org.apache.rocketmq.client.producer.@Nullable SendResult stored,
+      @Nullable String stored,
       @Nullable Throwable failure) {
     try {
       if (stored != null) {
-        callback.onSuccess(MessageMapping.stored(message, stored.getMsgId(), new SendResult()));
+        callback.onSuccess(MessageMapping.stored(message, stored, new SendResult()));
       } else {
         OnExceptionContext context = new OnExceptionContext();
         context.setTopic(message.getTopic());

@@ -1,9 +1,11 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.escrowmq.client.ClientShutdown;
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.openmessaging.core.Connection;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
+import io.escrowmq.openmessaging.core.PartitionReader;
 import io.escrowmq.openmessaging.core.Problem;
 import io.escrowmq.openmessaging.core.Selection;
 import io.openmessaging.api.Message;
@@ -15,37 +17,53 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
-import org.apache.rocketmq.client.consumer.MessageQueueListener;
-import org.apache.rocketmq.client.consumer.store.OffsetStore;
-import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
-import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.common.message.MessageQueue;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads partitions from offsets that it may choose. Over the official consumer; what it was told
- * before it is started, it is told then. Thread-safe, but polls wait for each other.
+ * Reads partitions from offsets that it may choose. What it was told before it is started counts
+ * from then on, and after each start. Thread-safe.
  */
 final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> implements PullConsumer {
 
-  private static final String ASSIGNED = "=";
+  private static final Logger log = LoggerFactory.getLogger(EscrowPullConsumer.class);
 
-  private final Map<String, Setup> setups = new LinkedHashMap<>();
+  /** New partitions are looked for after this time. */
+  private static final int LOOK_MS = 2_000;
+
+  /** Guarded by this object, as are the next two. */
+  private final Map<String, Selection> subscribed = new LinkedHashMap<>();
+
+  private List<QueueName> assigned = List.of();
+  private Runnable leave = () -> {};
   private final Map<String, AssignedTopicPartitionChangeListener> assignedListeners =
       new ConcurrentHashMap<>();
-  private final Set<MessageQueue> paused = ConcurrentHashMap.newKeySet();
+  private final Map<String, TopicPartitionChangeListener> topicListeners =
+      new ConcurrentHashMap<>();
 
-  record Running(DefaultLitePullConsumer consumer, Connection connection) {}
-
-  /** Something that the consumer is told each time it starts. */
-  private interface Setup {
-    void on(Running running) throws Exception;
-  }
+  /**
+   * What there is while it runs.
+   *
+   * @param telling calls the application's listeners
+   * @param shares by topic, as they were told last
+   * @param partitions the same of all partitions
+   */
+  record Running(
+      Connection connection,
+      PartitionReader reader,
+      ScheduledExecutorService telling,
+      Map<String, List<QueueName>> shares,
+      Map<String, List<QueueName>> partitions) {}
 
   EscrowPullConsumer(DriverSettings settings) {
     super(settings);
@@ -53,35 +71,100 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
 
   @Override
   synchronized Running open() {
-    DefaultLitePullConsumer consumer =
-        new DefaultLitePullConsumer(settings().consumerId(), signer());
-    OfficialConsumers.configure(consumer, settings());
-    consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-    consumer.setTopicMetadataCheckIntervalMillis(OfficialConsumers.ROUTE_INTERVAL_MS);
+    Connection connection = Connection.open(settings(), signer());
     Running starting =
         new Running(
-            consumer, Connection.start(consumer, settings(), consumer::start, consumer::shutdown));
+            connection,
+            new PartitionReader(connection, settings().consumerId()),
+            new ScheduledThreadPoolExecutor(
+                1, EscrowPullConsumer::daemon, new ThreadPoolExecutor.DiscardPolicy()),
+            new ConcurrentHashMap<>(),
+            new ConcurrentHashMap<>());
     try {
-      setups.forEach((name, setup) -> apply(starting, setup));
-      return starting;
+      topics().keySet().forEach(topic -> connection.introduce(topic, settings().consumerId()));
+      topicListeners.keySet().forEach(topic -> look(starting, topic));
+      join(starting);
     } catch (DriverException e) {
       close(starting);
       throw e;
     }
+    Future<?> unused =
+        starting
+            .telling()
+            .scheduleWithFixedDelay(
+                () ->
+                    topicListeners.keySet().forEach(topic -> guarded(() -> look(starting, topic))),
+                LOOK_MS,
+                LOOK_MS,
+                TimeUnit.MILLISECONDS);
+    return starting;
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "openmessaging-partitions");
+    thread.setDaemon(true);
+    return thread;
   }
 
   @Override
-  void close(Running ending) {
-    paused.clear();
-    ClientShutdown.run(ending.connection().api(), ending.consumer()::shutdown);
+  synchronized void close(Running ending) {
+    ending.telling().shutdown();
+    ending.reader().close();
+    leave.run();
+    leave = () -> {};
+    ending.connection().close();
+  }
+
+  private Map<String, Selection> topics() {
+    Map<String, Selection> all = new LinkedHashMap<>(subscribed);
+    assigned.forEach(queue -> all.put(queue.topic(), Selection.ALL));
+    return all;
+  }
+
+  /** Also with partitions of its own choice: operators see it then, and can move it. */
+  private void join(Running now) {
+    leave.run();
+    if (subscribed.isEmpty()) {
+      now.reader().read(any -> true, assigned);
+      leave = now.reader().join(topics(), (topic, all, mine) -> {});
+    } else {
+      leave = now.reader().join(topics(), (topic, all, mine) -> shared(now, topic, all, mine));
+    }
+  }
+
+  private void shared(Running now, String topic, List<QueueName> all, List<QueueName> mine) {
+    if (!mine.equals(now.shares().put(topic, mine))) {
+      now.telling()
+          .execute(() -> {
+            now.reader().read(queue -> queue.topic().equals(topic), mine);
+            AssignedTopicPartitionChangeListener listener = assignedListeners.get(topic);
+            if (listener != null) {
+              guarded(() -> listener.onChanged(topic, partitions(all), partitions(mine)));
+            }
+          });
+    }
+  }
+
+  private void look(Running now, String topic) {
+    List<QueueName> all = now.connection().partitions(topic);
+    List<QueueName> before = now.partitions().put(topic, all);
+    TopicPartitionChangeListener listener = topicListeners.get(topic);
+    if (before != null && !before.equals(all) && listener != null) {
+      listener.onChanged(partitions(all));
+    }
+  }
+
+  private static void guarded(Runnable telling) {
+    try {
+      telling.run();
+    } catch (RuntimeException e) { // whatever the application throws, too
+      log.warn("A listener has not heard of a topic's partitions", e);
+    }
   }
 
   @Override
   public Set<TopicPartition> topicPartitions(String topic) {
-    return Errors.translated(() -> {
-      Connection connection = running().connection();
-      return partitions(Connection.partitions(topic, connection.route(topic)));
-    });
+    return Errors.translated(() -> partitions(running().connection().partitions(topic)));
   }
 
   @Override
@@ -95,62 +178,44 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
   }
 
   private void subscribe(String topic, Selection selection) {
-    tell(
-        topic,
-        now -> {
-          now.connection().introduce(topic, settings().consumerId());
-          now.consumer().subscribe(topic, Selections.official(selection));
-          listenToAssignments(now.consumer());
-        });
-  }
-
-  /** The official consumer has one listener, and needs it itself. */
-  private void listenToAssignments(DefaultLitePullConsumer consumer) {
-    MessageQueueListener own = consumer.getMessageQueueListener();
-    if (own instanceof Assignments) {
-      return;
-    }
-    consumer.setMessageQueueListener(new Assignments(own, assignedListeners));
-  }
-
-  /** Tells the official consumer first, then the application. */
-  private record Assignments(
-      MessageQueueListener own, Map<String, AssignedTopicPartitionChangeListener> listeners)
-      implements MessageQueueListener {
-
-    @Override
-    public void messageQueueChanged(String topic, Set<MessageQueue> all, Set<MessageQueue> mine) {
-      own.messageQueueChanged(topic, all, mine);
-      AssignedTopicPartitionChangeListener listener = listeners.get(topic);
-      if (listener != null) {
-        listener.onChanged(topic, partitions(all), partitions(mine));
-      }
-    }
+    change(List.of(topic), () -> assigned.isEmpty(), () -> subscribed.put(topic, selection));
   }
 
   @Override
   public void assign(Collection<TopicPartition> partitions) {
-    List<MessageQueue> queues = partitions.stream().map(MessageMapping::queue).toList();
-    tell(
-        ASSIGNED,
-        now -> {
-          for (String topic :
-              queues.stream().map(MessageQueue::getTopic).collect(Collectors.toSet())) {
-            now.connection().introduce(topic, settings().consumerId());
-          }
-          now.consumer().assign(queues);
-        });
+    List<QueueName> queues = queues(partitions);
+    change(
+        queues.stream().map(QueueName::topic).distinct().toList(),
+        subscribed::isEmpty,
+        () -> assigned = queues);
+  }
+
+  private synchronized void change(List<String> topics, BooleanSupplier fits, Runnable change) {
+    Errors.run(() -> {
+      if (!fits.getAsBoolean()) {
+        throw new DriverException(
+            Problem.BAD_REQUEST,
+            "a consumer either subscribes to topics or is assigned partitions: take a second one");
+      }
+      Running now = now();
+      if (now != null) {
+        topics.forEach(topic -> now.connection().introduce(topic, settings().consumerId()));
+      }
+      change.run();
+      if (now != null) {
+        join(now);
+      }
+    });
   }
 
   @Override
-  public void registerTopicPartitionChangedListener(
+  public synchronized void registerTopicPartitionChangedListener(
       String topic, TopicPartitionChangeListener callback) {
-    tell(
-        "listener of " + topic,
-        now ->
-            now.consumer()
-                .registerTopicMessageQueueChangeListener(
-                    topic, (name, queues) -> callback.onChanged(partitions(queues))));
+    Running now = now();
+    if (now != null) {
+      Errors.run(() -> now.partitions().put(topic, now.connection().partitions(topic)));
+    }
+    topicListeners.put(topic, callback);
   }
 
   @Override
@@ -161,137 +226,68 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
 
   @Override
   public List<Message> poll(long timeoutMs) {
-    return Errors.translated(() -> {
-      Running now = running();
+    return ask(reader -> {
       synchronized (this) {
-        if (setups.isEmpty()) {
+        if (subscribed.isEmpty() && assigned.isEmpty()) {
           throw new DriverException(
               Problem.BAD_REQUEST, "the consumer reads nothing: call subscribe or assign first");
         }
       }
-      List<MessageExt> found = now.consumer().poll(timeoutMs);
-      return wasPaused(now, found)
-          ? List.of()
-          : found.stream().map(MessageMapping::received).toList();
+      return reader.poll(timeoutMs).stream().map(MessageMapping::received).toList();
     });
-  }
-
-  /**
-   * What the official consumer had asked for before the partition was paused is read again when it
-   * is resumed. It gives messages of one partition at a time.
-   */
-  private boolean wasPaused(Running now, List<MessageExt> found) {
-    if (found.isEmpty()) {
-      return false;
-    }
-    MessageExt first = found.get(0);
-    MessageQueue queue =
-        new MessageQueue(first.getTopic(), first.getBrokerName(), first.getQueueId());
-    if (!paused.contains(queue)) {
-      return false;
-    }
-    now.connection()
-        .act(
-            "the paused partition " + queue + " was not set back",
-            () -> now.consumer().seek(queue, first.getQueueOffset()));
-    return true;
   }
 
   @Override
   public void seek(TopicPartition partition, long offset) {
-    act(partition, now -> now.consumer().seek(MessageMapping.queue(partition), offset));
+    Errors.run(() -> running().reader().seek(MessageMapping.queue(partition), offset));
   }
 
   @Override
   public void seekToBeginning(TopicPartition partition) {
-    act(partition, now -> now.consumer().seekToBegin(MessageMapping.queue(partition)));
+    seek(
+        partition, ask(reader -> reader.offset(Codes.MIN_OFFSET, MessageMapping.queue(partition))));
   }
 
   @Override
   public void seekToEnd(TopicPartition partition) {
-    act(partition, now -> now.consumer().seekToEnd(MessageMapping.queue(partition)));
+    seek(
+        partition, ask(reader -> reader.offset(Codes.MAX_OFFSET, MessageMapping.queue(partition))));
   }
 
   @Override
   public void pause(Collection<TopicPartition> partitions) {
-    List<MessageQueue> queues = partitions.stream().map(MessageMapping::queue).toList();
-    act(
-        partitions,
-        now -> {
-          paused.addAll(queues);
-          now.consumer().pause(queues);
-        });
+    Errors.run(() -> running().reader().pause(queues(partitions), true));
   }
 
   @Override
   public void resume(Collection<TopicPartition> partitions) {
-    List<MessageQueue> queues = partitions.stream().map(MessageMapping::queue).toList();
-    act(
-        partitions,
-        now -> {
-          queues.forEach(paused::remove);
-          now.consumer().resume(queues);
-        });
+    Errors.run(() -> running().reader().pause(queues(partitions), false));
   }
 
   @Override
   public Long offsetForTimestamp(TopicPartition partition, Long timestampMs) {
-    return ask(
-        partition,
-        () ->
-            running().consumer().offsetForTimestamp(MessageMapping.queue(partition), timestampMs));
+    return ask(reader -> reader.offsetAt(MessageMapping.queue(partition), timestampMs));
   }
 
   @Override
   public Long committed(TopicPartition partition) {
-    return ask(partition, () -> running().consumer().committed(MessageMapping.queue(partition)));
+    return ask(reader -> reader.committed(MessageMapping.queue(partition)));
   }
 
   @Override
   public void commitSync() {
-    act("offsets", now -> commit(now.consumer()));
+    Errors.run(() -> running().reader().commitAll());
   }
 
-  /** The official consumer's own commit tells the server some seconds later. */
-  private static void commit(DefaultLitePullConsumer consumer) throws Exception {
-    consumer.commit();
-    OffsetStore offsets = consumer.getOffsetStore();
-    for (MessageQueue each : consumer.assignment()) {
-      long offset = offsets.readOffset(each, ReadOffsetType.READ_FROM_MEMORY);
-      if (offset >= 0) {
-        offsets.updateConsumeOffsetToBroker(each, offset, false);
-      }
-    }
+  private <T> T ask(Function<PartitionReader, T> question) {
+    return Errors.translated(() -> question.apply(running().reader()));
   }
 
-  /** Told now, and after each start. */
-  private synchronized void tell(String name, Setup setup) {
-    Errors.run(() -> {
-      Running now = now();
-      if (now != null) {
-        apply(now, setup);
-      }
-      setups.put(name, setup);
-    });
+  private static List<QueueName> queues(Collection<TopicPartition> partitions) {
+    return partitions.stream().map(MessageMapping::queue).toList();
   }
 
-  private static void apply(Running now, Setup setup) {
-    now.connection().act("the consumer refused", () -> setup.on(now));
-  }
-
-  private void act(Object what, Setup request) {
-    Errors.run(() -> {
-      Running now = running();
-      now.connection().act("nothing changed for " + what, () -> request.on(now));
-    });
-  }
-
-  private <T> T ask(TopicPartition partition, Callable<T> question) {
-    return Errors.translated(
-        () -> running().connection().ask("no answer about " + partition, question));
-  }
-
-  private static Set<TopicPartition> partitions(Collection<MessageQueue> queues) {
+  private static Set<TopicPartition> partitions(Collection<QueueName> queues) {
     return queues.stream().map(MessageMapping::partition).collect(Collectors.toSet());
   }
 }

@@ -1,7 +1,9 @@
 package io.escrowmq.openmessaging.pubsub;
 
+import io.escrowmq.light.Outcome;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
+import io.escrowmq.openmessaging.core.Fetched;
 import io.escrowmq.openmessaging.core.Problem;
 import io.escrowmq.openmessaging.core.Sender;
 import io.openmessaging.api.Message;
@@ -17,8 +19,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.rocketmq.client.producer.LocalTransactionState;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +36,7 @@ final class EscrowTransactionProducer extends SendingService implements Transact
    *
    * @param written the application's object
    */
-  private record Checker(Object written, Function<MessageExt, TransactionStatus> answer) {}
+  private record Checker(Object written, Function<Fetched, TransactionStatus> answer) {}
 
   EscrowTransactionProducer(
       DriverSettings settings, Payloads payloads, @Nullable LocalTransactionChecker common) {
@@ -90,7 +90,7 @@ final class EscrowTransactionProducer extends SendingService implements Transact
     return Errors.translated(() -> {
       var mapped = MessageMapping.toServer(message);
       var held = running().hold(mapped, MessageMapping.placement(mapped));
-      return MessageMapping.stored(message, held.stored().getMsgId(), new Prepared(held));
+      return MessageMapping.stored(message, held.id(), new Prepared(held));
     });
   }
 
@@ -117,8 +117,8 @@ final class EscrowTransactionProducer extends SendingService implements Transact
     return common == null && byTopic.putIfAbsent(topic, checker) == null;
   }
 
-  private LocalTransactionState check(MessageExt message) {
-    Checker checker = byTopic.get(message.getTopic());
+  private Outcome check(Fetched message) {
+    Checker checker = byTopic.get(message.topic());
     TransactionStatus status = TransactionStatus.Unknow;
     if (common != null) {
       status = common.check(MessageMapping.received(message));
@@ -127,12 +127,12 @@ final class EscrowTransactionProducer extends SendingService implements Transact
     } else {
       log.warn(
           "The server asks about a message to {}, and no checker is registered for that topic",
-          message.getTopic());
+          message.topic());
     }
     return switch (status) {
-      case CommitTransaction -> LocalTransactionState.COMMIT_MESSAGE;
-      case RollbackTransaction -> LocalTransactionState.ROLLBACK_MESSAGE;
-      case Unknow -> LocalTransactionState.UNKNOW;
+      case CommitTransaction -> Outcome.COMMIT;
+      case RollbackTransaction -> Outcome.ROLLBACK;
+      case Unknow -> Outcome.UNKNOWN;
     };
   }
 }

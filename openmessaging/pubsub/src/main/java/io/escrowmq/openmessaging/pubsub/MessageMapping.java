@@ -1,17 +1,15 @@
 package io.escrowmq.openmessaging.pubsub;
 
-import io.escrowmq.openmessaging.core.MessageIds;
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.openmessaging.core.Draft;
+import io.escrowmq.openmessaging.core.Fetched;
 import io.escrowmq.openmessaging.core.Placement;
 import io.escrowmq.openmessaging.core.UserProperties;
 import io.openmessaging.api.Message;
 import io.openmessaging.api.Message.SystemPropKey;
 import io.openmessaging.api.SendResult;
 import io.openmessaging.api.TopicPartition;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageConst;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.common.message.MessageQueue;
-import org.jspecify.annotations.Nullable;
 
 /** Messages, results and partitions of the API as those of the server, and back. */
 final class MessageMapping {
@@ -21,35 +19,28 @@ final class MessageMapping {
   private MessageMapping() {}
 
   /** For sending. */
-  static org.apache.rocketmq.common.message.Message toServer(Message message) {
-    org.apache.rocketmq.common.message.Message mapped =
-        new org.apache.rocketmq.common.message.Message(message.getTopic(), message.getBody());
+  static Draft toServer(Message message) {
+    Draft mapped = new Draft(message.getTopic(), message.getBody());
     for (String name : message.getUserProperties().stringPropertyNames()) {
       UserProperties.put(mapped, name, message.getUserProperties().getProperty(name));
     }
-    if (has(message.getTag())) {
-      mapped.setTags(message.getTag());
-    }
-    if (has(message.getKey())) {
-      mapped.setKeys(message.getKey());
-    }
-    if (has(message.getShardingKey())) {
-      order(mapped, message.getShardingKey());
-    }
+    mapped.put(Properties.TAG, message.getTag());
+    mapped.put(Properties.KEYS, message.getKey());
+    mapped.put(Properties.ORDERING_KEY, message.getShardingKey());
     if (message.getStartDeliverTime() > 0) {
-      mapped.setDeliverTimeMs(message.getStartDeliverTime());
+      mapped.put(Properties.DELIVER_AT, Long.toString(message.getStartDeliverTime()));
     }
     return mapped;
   }
 
   /** Messages of one key are delivered one after the other. */
-  static void order(org.apache.rocketmq.common.message.Message message, String shardingKey) {
-    MessageAccessor.putProperty(message, MessageConst.PROPERTY_SHARDING_KEY, shardingKey);
+  static void order(Draft message, String shardingKey) {
+    message.put(Properties.ORDERING_KEY, shardingKey);
   }
 
   /** Where a message goes. */
-  static Placement placement(org.apache.rocketmq.common.message.Message message) {
-    String key = message.getProperty(MessageConst.PROPERTY_SHARDING_KEY);
+  static Placement placement(Draft message) {
+    String key = message.property(Properties.ORDERING_KEY);
     return key == null ? Placement.ANYWHERE : Placement.by(key);
   }
 
@@ -62,15 +53,14 @@ final class MessageMapping {
   }
 
   /** A received message. */
-  static Message received(MessageExt message) {
+  static Message received(Fetched message) {
     return fill(new Message(), message);
   }
 
   /** A received message with the object in it. */
-  static <T> ReceivedMessage<T> received(MessageExt message, Payloads payloads, Class<T> type) {
+  static <T> ReceivedMessage<T> received(Fetched message, Payloads payloads, Class<T> type) {
     return fill(
-        new ReceivedMessage<>(payloads.value(message.getTopic(), message.getBody(), type)),
-        message);
+        new ReceivedMessage<>(payloads.value(message.topic(), message.body(), type)), message);
   }
 
   /** The application's own message with the object in it, for its local transaction. */
@@ -84,47 +74,38 @@ final class MessageMapping {
     return own;
   }
 
-  private static <M extends Message> M fill(M mapped, MessageExt message) {
-    mapped.setTopic(message.getTopic());
-    mapped.setBody(message.getBody());
+  private static <M extends Message> M fill(M mapped, Fetched message) {
+    mapped.setTopic(message.topic());
+    mapped.setBody(message.body());
     UserProperties.of(message).forEach(mapped::putUserProperties);
-    mapped.setTag(message.getTags());
-    mapped.setKey(message.getKeys());
-    mapped.setMsgID(MessageIds.of(message));
-    mapped.setShardingKey(message.getProperty(MessageConst.PROPERTY_SHARDING_KEY));
-    mapped.setReconsumeTimes(message.getReconsumeTimes());
-    mapped.setBornTimestamp(message.getBornTimestamp());
-    mapped.setBornHost(message.getBornHostString());
-    String time = message.getProperty(MessageConst.PROPERTY_TIMER_DELIVER_MS);
+    mapped.setTag(message.property(Properties.TAG));
+    mapped.setKey(message.property(Properties.KEYS));
+    mapped.setMsgID(message.id());
+    mapped.setShardingKey(message.property(Properties.ORDERING_KEY));
+    mapped.setReconsumeTimes(message.earlierAttempts());
+    mapped.setBornTimestamp(message.stored().bornMs());
+    mapped.setBornHost(message.bornHost());
+    String time = message.property(Properties.DELIVER_AT);
     if (time != null) {
       mapped.setStartDeliverTime(Long.parseLong(time));
     }
     mapped.putSystemProperties(
-        SystemPropKey.CONSUMEOFFSET, Long.toString(message.getQueueOffset()));
-    if (message.getBrokerName() != null) {
+        SystemPropKey.CONSUMEOFFSET, Long.toString(message.stored().offset()));
+    if (!message.broker().isEmpty()) {
       mapped.putSystemProperties(
-          SystemPropKey.PARTITION,
-          partition(
-                  new MessageQueue(
-                      message.getTopic(), message.getBrokerName(), message.getQueueId()))
-              .getPartition());
+          SystemPropKey.PARTITION, partition(message.partition()).getPartition());
     }
     return mapped;
   }
 
-  static TopicPartition partition(MessageQueue queue) {
-    return new TopicPartition(
-        queue.getTopic(), queue.getBrokerName() + PARTITION_NUMBER + queue.getQueueId());
+  static TopicPartition partition(QueueName queue) {
+    return new TopicPartition(queue.topic(), queue.broker() + PARTITION_NUMBER + queue.id());
   }
 
-  static MessageQueue queue(TopicPartition partition) {
+  static QueueName queue(TopicPartition partition) {
     String name = partition.getPartition();
     int end = name.lastIndexOf(PARTITION_NUMBER);
-    return new MessageQueue(
+    return new QueueName(
         partition.getTopic(), name.substring(0, end), Integer.parseInt(name.substring(end + 1)));
-  }
-
-  private static boolean has(@Nullable String text) {
-    return text != null && !text.isEmpty();
   }
 }

@@ -24,11 +24,4 @@ final class Selections {
         ? Selection.sql(selector.getSubExpression())
         : Selection.tags(selector.getSubExpression());
   }
-
-  /** The same for the official client. */
-  static org.apache.rocketmq.client.consumer.MessageSelector official(Selection selection) {
-    return selection.type().equals(ExpressionType.SQL92.name())
-        ? org.apache.rocketmq.client.consumer.MessageSelector.bySql(selection.expression())
-        : org.apache.rocketmq.client.consumer.MessageSelector.byTag(selection.expression());
-  }
 }

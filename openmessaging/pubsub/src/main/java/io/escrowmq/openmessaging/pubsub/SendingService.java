@@ -1,14 +1,15 @@
 package io.escrowmq.openmessaging.pubsub;
 
+import io.escrowmq.light.Outcome;
+import io.escrowmq.openmessaging.core.Draft;
 import io.escrowmq.openmessaging.core.DriverSettings;
+import io.escrowmq.openmessaging.core.Fetched;
 import io.escrowmq.openmessaging.core.Sender;
 import io.openmessaging.api.Message;
 import io.openmessaging.api.MessageBuilder;
 import io.openmessaging.api.ProducerBase;
 import io.openmessaging.api.SendResult;
 import java.util.function.Function;
-import org.apache.rocketmq.client.producer.LocalTransactionState;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 
 /** What producers have in common. Thread-safe. */
@@ -27,7 +28,7 @@ abstract class SendingService extends Service<Sender> implements ProducerBase {
   }
 
   /** Connects a producer that is asked about its transactions. */
-  final Sender open(String group, @Nullable Function<MessageExt, LocalTransactionState> checks) {
+  final Sender open(String group, @Nullable Function<Fetched, Outcome> checks) {
     return Sender.start(settings(), signer(), group, checks);
   }
 
@@ -41,11 +42,9 @@ abstract class SendingService extends Service<Sender> implements ProducerBase {
   }
 
   /** Sends, and waits until the message is stored. */
-  final SendResult send(Message message, org.apache.rocketmq.common.message.Message mapped) {
+  final SendResult send(Message message, Draft mapped) {
     return MessageMapping.stored(
-        message,
-        running().send(mapped, MessageMapping.placement(mapped)).getMsgId(),
-        new SendResult());
+        message, running().send(mapped, MessageMapping.placement(mapped)), new SendResult());
   }
 
   @Override

@@ -97,6 +97,6 @@ abstract class Service<R> implements Admin {
           new DriverException(
               Problem.BAD_SETTING, "credentials take both accessKey and secretKey"));
     }
-    signer.use(user, secret);
+    Errors.run(() -> signer.use(user, secret));
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.openmessaging.kit;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.light.internal.Request;
 import io.escrowmq.openmessaging.core.Connection;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.escrowmq.openmessaging.core.Signer;
@@ -16,14 +17,14 @@ import io.openmessaging.api.transaction.TransactionStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.rocketmq.remoting.protocol.body.AclInfo;
-import org.apache.rocketmq.remoting.protocol.body.UserInfo;
-import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A user who has rights on a topic and a group, and on nothing else. */
 final class OrdinaryUserTest {
+
+  private static final int CREATE_USER = 3_001;
+  private static final int CREATE_RIGHTS = 3_006;
 
   @RegisterExtension final Kit kit = new Kit();
 
@@ -49,23 +50,23 @@ final class OrdinaryUserTest {
                 "OPERATION_TIMEOUT",
                 Kit.CALL_TIMEOUT_MS));
     try (Connection connection = Connection.open(settings, new Signer(settings))) {
-      for (BrokerData broker : connection.route(topic).getBrokerDatas()) {
-        String address = broker.selectBrokerAddr();
-        connection.act(
-            "no user",
-            () -> {
-              var api = connection.api();
-              int timeoutMs = connection.timeoutMs();
-              api.createUser(address, UserInfo.of(name, secret, "Normal"), timeoutMs);
-              api.createAcl(address, right(name, "Topic:" + topic, "Pub", "Sub"), timeoutMs);
-              api.createAcl(address, right(name, "Group:" + group, "All"), timeoutMs);
-            });
+      for (String broker : connection.brokers(topic)) {
+        String user =
+            "{'username':'%s','password':'%s','userType':'Normal'}".formatted(name, secret);
+        connection.call(
+            "no user", broker, new Request(CREATE_USER).with("username", name).withBody(user));
+        connection.call("no right", broker, right(name, "Topic:" + topic, "'Pub','Sub'"));
+        connection.call("no right", broker, right(name, "Group:" + group, "'All'"));
       }
     }
   }
 
-  private static AclInfo right(String user, String resource, String... actions) {
-    return AclInfo.of("User:" + user, List.of(resource), List.of(actions), null, "Allow");
+  private static Request right(String user, String resource, String actions) {
+    return new Request(CREATE_RIGHTS)
+        .with("subject", "User:" + user)
+        .withBody(
+            "{'subject':'User:%s','policies':[{'entries':[{'resource':'%s','actions':[%s],'decision':'Allow'}]}]}"
+                .formatted(user, resource, actions));
   }
 
   @Test

@@ -1,39 +1,39 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.light.Outcome;
 import io.openmessaging.exception.OMSTransactionException;
 import io.openmessaging.producer.TransactionStateCheckListener.TransactionalContext;
-import org.apache.rocketmq.client.producer.LocalTransactionState;
 
 /** Takes a check listener's answer, which is "unknown" if it gives none. Thread-safe. */
 final class CheckAnswer implements TransactionalContext {
 
   private static final int TRANSACTION = 1500;
 
-  private LocalTransactionState state = LocalTransactionState.UNKNOW;
+  private Outcome state = Outcome.UNKNOWN;
   private boolean given;
 
   @Override
   public void commit() {
-    say(LocalTransactionState.COMMIT_MESSAGE);
+    say(Outcome.COMMIT);
   }
 
   @Override
   public void rollback() {
-    say(LocalTransactionState.ROLLBACK_MESSAGE);
+    say(Outcome.ROLLBACK);
   }
 
   @Override
   public void unknown() {
-    say(LocalTransactionState.UNKNOW);
+    say(Outcome.UNKNOWN);
   }
 
   /** Ends the question. */
-  synchronized LocalTransactionState end() {
+  synchronized Outcome end() {
     given = true;
     return state;
   }
 
-  private synchronized void say(LocalTransactionState answer) {
+  private synchronized void say(Outcome answer) {
     if (given) {
       throw new OMSTransactionException(
           TRANSACTION,

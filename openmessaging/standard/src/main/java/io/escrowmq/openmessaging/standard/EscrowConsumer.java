@@ -235,7 +235,7 @@ final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Co
   private Binding activated(Binding wanted, Running now) {
     String topic = names.topic(wanted.queue());
     String id = settings.consumerId().isEmpty() ? DriverSettings.COMMON_ID : settings.consumerId();
-    now.connection().route(topic);
+    now.connection().partitions(topic);
     // Who may not consume hears it here, and not only in the log.
     now.connection().introduce(topic, id);
     Receiver receiver =

@@ -1,8 +1,10 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.light.Outcome;
 import io.escrowmq.openmessaging.core.Connection;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
+import io.escrowmq.openmessaging.core.Fetched;
 import io.escrowmq.openmessaging.core.HeldMessage;
 import io.escrowmq.openmessaging.core.Problem;
 import io.escrowmq.openmessaging.core.Sender;
@@ -20,9 +22,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.client.producer.LocalTransactionState;
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -235,13 +234,13 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
   private static void stamp(Message message, Sender sender) {
     Header header = message.header();
     if (header.getMessageId() == null) {
-      header.setMessageId(MessageClientIDSetter.createUniqID());
+      header.setMessageId(sender.newId());
     }
     header.setBornTimestamp(System.currentTimeMillis());
     header.setBornHost(sender.host());
   }
 
-  private LocalTransactionState check(MessageExt message) {
+  private Outcome check(Fetched message) {
     CheckAnswer answer = new CheckAnswer();
     TransactionStateCheckListener listener = checkListener;
     if (listener != null) {

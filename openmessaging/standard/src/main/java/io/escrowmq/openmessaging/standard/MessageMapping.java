@@ -1,8 +1,11 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.light.internal.Properties;
+import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.openmessaging.core.Connection;
 import io.escrowmq.openmessaging.core.Delivery;
-import io.escrowmq.openmessaging.core.MessageIds;
+import io.escrowmq.openmessaging.core.Draft;
+import io.escrowmq.openmessaging.core.Fetched;
 import io.escrowmq.openmessaging.core.Placement;
 import io.escrowmq.openmessaging.core.UserProperties;
 import io.openmessaging.extension.ExtensionHeader;
@@ -12,10 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageConst;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.common.message.MessageQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ final class MessageMapping {
 
   private final QueueNames names;
   private final Connection connection;
-  private final Map<String, List<MessageQueue>> partitions = new ConcurrentHashMap<>();
+  private final Map<String, List<QueueName>> partitions = new ConcurrentHashMap<>();
 
   MessageMapping(QueueNames names, Connection connection) {
     this.names = names;
@@ -50,14 +49,13 @@ final class MessageMapping {
    *
    * @param topic where to; not always the message's own destination
    */
-  org.apache.rocketmq.common.message.Message toServer(Message message, String topic) {
-    org.apache.rocketmq.common.message.Message mapped =
-        new org.apache.rocketmq.common.message.Message(topic, message.getData());
+  Draft toServer(Message message, String topic) {
+    Draft mapped = new Draft(topic, message.getData());
     for (String name : message.properties().keySet()) {
       UserProperties.put(mapped, name, String.valueOf(message.properties().getString(name)));
     }
     Header header = message.header();
-    put(mapped, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, header.getMessageId());
+    put(mapped, Properties.ID, header.getMessageId());
     put(mapped, BORN_TIMESTAMP, header.getBornTimestamp());
     put(mapped, BORN_HOST, header.getBornHost());
     put(mapped, DURABILITY, header.getDurability());
@@ -69,8 +67,7 @@ final class MessageMapping {
     return mapped;
   }
 
-  private static void extend(
-      org.apache.rocketmq.common.message.Message mapped, ExtensionHeader extension) {
+  private static void extend(Draft mapped, ExtensionHeader extension) {
     put(mapped, CORRELATION_ID, extension.getCorrelationId());
     put(mapped, TRANSACTION_ID, extension.getTransactionId());
     put(mapped, TRACE_ID, extension.getTraceId());
@@ -78,11 +75,11 @@ final class MessageMapping {
     put(mapped, EXPIRE_TIME, extension.getExpireTime());
     String key = extension.getMessageKey();
     if (key != null && !key.isEmpty()) {
-      mapped.setKeys(key);
-      put(mapped, MessageConst.PROPERTY_SHARDING_KEY, key);
+      put(mapped, Properties.KEYS, key);
+      put(mapped, Properties.ORDERING_KEY, key);
     }
     if (extension.getDelayTime() > 0) {
-      mapped.setDelayTimeMs(extension.getDelayTime());
+      put(mapped, Draft.DELAY, extension.getDelayTime());
     }
   }
 
@@ -106,12 +103,9 @@ final class MessageMapping {
   }
 
   /** Gives a message its own id as the id of its transaction, unless it has one. */
-  static void inTransaction(org.apache.rocketmq.common.message.Message message) {
-    if (message.getProperty(TRANSACTION_ID) == null) {
-      put(
-          message,
-          TRANSACTION_ID,
-          message.getProperty(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX));
+  static void inTransaction(Draft message) {
+    if (message.property(TRANSACTION_ID) == null) {
+      put(message, TRANSACTION_ID, message.property(Properties.ID));
     }
   }
 
@@ -129,86 +123,77 @@ final class MessageMapping {
   }
 
   private EscrowMessage received(Delivery delivery) {
-    MessageExt message = delivery.message();
+    Fetched message = delivery.message();
     EscrowMessage mapped = fromServer(message, names, new Receipt(delivery));
-    mapped.extension().setPartition(partition(message)).setOffset(message.getQueueOffset());
+    mapped.extension().setPartition(partition(message)).setOffset(message.stored().offset());
     return mapped;
   }
 
   /** A message that the server asks about. */
-  static EscrowMessage asked(MessageExt message, QueueNames names) {
+  static EscrowMessage asked(Fetched message, QueueNames names) {
     return fromServer(message, names, Receipt.NOT_RECEIVED);
   }
 
-  private static boolean isExpired(MessageExt message) {
+  private static boolean isExpired(Fetched message) {
     long life = number(message, EXPIRE_TIME, 0);
     return life > 0
-        && System.currentTimeMillis() - number(message, BORN_TIMESTAMP, message.getBornTimestamp())
+        && System.currentTimeMillis() - number(message, BORN_TIMESTAMP, message.stored().bornMs())
             > life;
   }
 
-  private static EscrowMessage fromServer(MessageExt message, QueueNames names, Receipt receipt) {
-    EscrowMessage mapped = new EscrowMessage(receipt, message.getBody());
+  private static EscrowMessage fromServer(Fetched message, QueueNames names, Receipt receipt) {
+    EscrowMessage mapped = new EscrowMessage(receipt, message.body());
     UserProperties.of(message).forEach(mapped.properties()::put);
-    String bornHost = message.getProperty(BORN_HOST);
+    String bornHost = message.property(BORN_HOST);
     mapped
         .header()
-        .setDestination(names.queue(message.getTopic()))
-        .setMessageId(MessageIds.of(message))
-        .setBornTimestamp(number(message, BORN_TIMESTAMP, message.getBornTimestamp()))
-        .setBornHost(bornHost == null ? message.getBornHostString() : bornHost)
+        .setDestination(names.queue(message.topic()))
+        .setMessageId(message.id())
+        .setBornTimestamp(number(message, BORN_TIMESTAMP, message.stored().bornMs()))
+        .setBornHost(bornHost == null ? message.bornHost() : bornHost)
         .setPriority((short) number(message, PRIORITY, EscrowHeader.DEFAULT_PRIORITY))
         .setDurability((short) number(message, DURABILITY, 0))
         .setCompression((short) number(message, COMPRESSION, 0))
-        .setDeliveryCount(message.getReconsumeTimes() + 1);
+        .setDeliveryCount(message.earlierAttempts() + 1);
     mapped
         .extension()
-        .setCorrelationId(message.getProperty(CORRELATION_ID))
-        .setTransactionId(message.getProperty(TRANSACTION_ID))
-        .setTraceId(message.getProperty(TRACE_ID))
+        .setCorrelationId(message.property(CORRELATION_ID))
+        .setTransactionId(message.property(TRANSACTION_ID))
+        .setTraceId(message.property(TRACE_ID))
         .setDelayTime(number(message, DELAY_TIME, 0))
         .setExpireTime(number(message, EXPIRE_TIME, 0))
-        .setMessageKey(message.getKeys())
-        .setStoreTimestamp(message.getStoreTimestamp())
-        .setStoreHost(String.valueOf(message.getStoreHost()).replaceFirst("^.*/", ""));
+        .setMessageKey(message.property(Properties.KEYS))
+        .setStoreTimestamp(message.stored().storeMs())
+        .setStoreHost(String.valueOf(message.stored().storeHost()).replaceFirst("^.*/", ""));
     return mapped;
   }
 
   /** Looked up once for each queue, and again when it has got new partitions. */
-  private int partition(MessageExt message) {
-    String topic = message.getTopic();
-    MessageQueue place = new MessageQueue(topic, message.getBrokerName(), message.getQueueId());
+  private int partition(Fetched message) {
+    String topic = message.topic();
     int number =
-        Connection.numberOf(place, partitions.computeIfAbsent(topic, this::partitionsOfTopic));
+        partitions.computeIfAbsent(topic, connection::partitions).indexOf(message.partition());
     if (number >= 0) {
       return number;
     }
-    List<MessageQueue> now = partitionsOfTopic(topic);
+    List<QueueName> now = connection.partitions(topic);
     partitions.put(topic, now);
-    return Connection.numberOf(place, now);
+    return now.indexOf(message.partition());
   }
 
-  private List<MessageQueue> partitionsOfTopic(String topic) {
-    return Connection.partitions(topic, connection.route(topic));
-  }
-
-  private static void put(
-      org.apache.rocketmq.common.message.Message message, String name, @Nullable String value) {
-    if (value != null && !value.isEmpty()) {
-      MessageAccessor.putProperty(message, name, value);
-    }
+  private static void put(Draft message, String name, @Nullable String value) {
+    message.put(name, value);
   }
 
   /** 0 is what a message has without the property. */
-  private static void put(
-      org.apache.rocketmq.common.message.Message message, String name, long value) {
+  private static void put(Draft message, String name, long value) {
     if (value != 0) {
-      MessageAccessor.putProperty(message, name, Long.toString(value));
+      message.put(name, Long.toString(value));
     }
   }
 
-  private static long number(MessageExt message, String name, long otherwise) {
-    String value = message.getProperty(name);
+  private static long number(Fetched message, String name, long otherwise) {
+    String value = message.property(name);
     return value == null ? otherwise : Long.parseLong(value);
   }
 }

@@ -1,22 +1,23 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Group;
+import io.escrowmq.light.internal.Json;
+import io.escrowmq.light.internal.Request;
 import io.escrowmq.openmessaging.core.Connection;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.escrowmq.openmessaging.core.Problem;
+import io.escrowmq.openmessaging.core.Selection;
 import io.escrowmq.openmessaging.core.Signer;
 import io.openmessaging.manager.ResourceManager;
-import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.common.TopicConfig;
-import org.apache.rocketmq.common.filter.ExpressionType;
-import org.apache.rocketmq.remoting.protocol.heartbeat.SubscriptionData;
-import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +27,16 @@ import org.jspecify.annotations.Nullable;
 final class QueueResources implements ResourceManager {
 
   private static final int PARTITIONS = 8;
-  private static final String TEMPLATE = "TBW102";
+  private static final int READ_AND_WRITE = 6;
   private static final String OF_THE_SERVER = "EMQ_SYS_";
   private static final String SET = "1";
+
+  private static final int CREATE_TOPIC = 17;
+  private static final int PUT_VALUE = 100;
+  private static final int DELETE_VALUE = 102;
+  private static final int TOPICS = 206;
+  private static final int DELETE_TOPIC = 215;
+  private static final int SYSTEM_TOPICS = 304;
 
   private final DriverSettings settings;
   private final EscrowAccessPoint accessPoint;
@@ -83,20 +91,17 @@ final class QueueResources implements ResourceManager {
     run(connection -> {
       String topic = accessPoint.names().topic(queue);
       requireNamespace(connection, QueueNames.namespaceOf(topic));
-      if (exists(connection, topic)) {
+      if (!connection.brokers(topic).isEmpty()) {
         throw new DriverException(Problem.QUEUE_EXISTS, "there is a queue " + queue + " already");
       }
-      TopicConfig config = new TopicConfig(topic);
-      config.setReadQueueNums(PARTITIONS);
-      config.setWriteQueueNums(PARTITIONS);
-      for (BrokerData broker : brokers(connection)) {
-        connection.act(
-            "the queue " + queue + " was not created",
-            () ->
-                connection
-                    .api()
-                    .createTopic(
-                        broker.selectBrokerAddr(), TEMPLATE, config, connection.timeoutMs()));
+      Request creation =
+          new Request(CREATE_TOPIC)
+              .with("topic", topic)
+              .with("readQueueNums", PARTITIONS)
+              .with("writeQueueNums", PARTITIONS)
+              .with("perm", READ_AND_WRITE);
+      for (String broker : connection.brokers(Codes.TRANSACTION_TOPIC)) {
+        connection.call("the queue " + queue + " was not created", broker, creation);
       }
     });
   }
@@ -105,13 +110,12 @@ final class QueueResources implements ResourceManager {
   public void deleteQueue(String queue) {
     run(connection -> {
       String topic = accessPoint.names().topic(queue);
-      for (BrokerData broker : connection.route(topic).getBrokerDatas()) {
-        connection.act(
+      connection.partitions(topic);
+      for (String broker : connection.brokers(topic)) {
+        connection.call(
             "the queue " + queue + " was not deleted",
-            () ->
-                connection
-                    .api()
-                    .deleteTopicInBroker(broker.selectBrokerAddr(), topic, connection.timeoutMs()));
+            broker,
+            new Request(DELETE_TOPIC).with("topic", topic));
       }
       remove(connection, QueueRules.FILTERS, Set.of(topic));
       remove(
@@ -135,24 +139,17 @@ final class QueueResources implements ResourceManager {
   public void filter(String queue, @Nullable String condition) {
     run(connection -> {
       String topic = accessPoint.names().topic(queue);
-      BrokerData broker = connection.route(topic).getBrokerDatas().get(0);
+      connection.partitions(topic);
       if (condition == null || condition.isBlank()) {
         remove(connection, QueueRules.FILTERS, Set.of(topic));
         return;
       }
-      SubscriptionData wish = new SubscriptionData(topic, condition);
-      wish.setExpressionType(ExpressionType.SQL92);
-      connection.act(
-          "the filter of " + queue + " is wrong",
-          () ->
-              connection
-                  .api()
-                  .checkClientInBroker(
-                      broker.selectBrokerAddr(),
-                      DriverSettings.COMMON_ID,
-                      DriverSettings.COMMON_ID,
-                      wish,
-                      connection.timeoutMs()));
+      Group any = new Group(DriverSettings.COMMON_ID, Group.Manner.POP, List.of());
+      Request check = any.check(Selection.sql(condition).of(topic), DriverSettings.COMMON_ID);
+      connection.brokers(topic).stream()
+          .limit(1)
+          .forEach(
+              broker -> connection.call("the filter of " + queue + " is wrong", broker, check));
       put(connection, QueueRules.FILTERS, topic, condition);
     });
   }
@@ -162,8 +159,8 @@ final class QueueResources implements ResourceManager {
     run(connection -> {
       String source = accessPoint.names().topic(sourceQueue);
       String target = accessPoint.names().topic(targetQueue);
-      connection.route(source);
-      connection.route(target);
+      connection.partitions(source);
+      connection.partitions(target);
       if (source.equals(target)) {
         throw new DriverException(
             Problem.BAD_REQUEST, "the queue " + sourceQueue + " cannot be routed to itself");
@@ -188,59 +185,37 @@ final class QueueResources implements ResourceManager {
   }
 
   private static Set<String> queues(Connection connection, String namespace) {
-    return connection.ask(
-        "the queues are not known",
-        () -> {
-          Set<String> topics =
-              new HashSet<>(
-                  connection
-                      .api()
-                      .getTopicListFromNameServer(connection.timeoutMs())
-                      .getTopicList());
-          topics.removeAll(
-              connection.api().getSystemTopicList(connection.timeoutMs()).getTopicList());
-          return topics.stream()
-              .filter(topic -> !topic.startsWith("%") && !topic.startsWith(OF_THE_SERVER))
-              .filter(topic -> QueueNames.namespaceOf(topic).equals(namespace))
-              .map(QueueNames::plain)
-              .collect(Collectors.toCollection(TreeSet::new));
-        });
+    Set<String> topics = topics(connection, TOPICS);
+    topics.removeAll(topics(connection, SYSTEM_TOPICS));
+    return topics.stream()
+        .filter(topic -> !topic.startsWith("%") && !topic.startsWith(OF_THE_SERVER))
+        .filter(topic -> QueueNames.namespaceOf(topic).equals(namespace))
+        .map(QueueNames::plain)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static boolean exists(Connection connection, String topic) {
-    try {
-      connection.route(topic);
-      return true;
-    } catch (DriverException e) {
-      if (e.problem() == Problem.NO_QUEUE) {
-        return false;
-      }
-      throw e;
-    }
-  }
-
-  private static Collection<BrokerData> brokers(Connection connection) {
-    return connection.ask(
-        "the brokers are not known",
-        () ->
-            connection
-                .api()
-                .getBrokerClusterInfo(connection.timeoutMs())
-                .getBrokerAddrTable()
-                .values());
+  private static Set<String> topics(Connection connection, int code) {
+    return connection
+        .callNameServer("the queues are not known", new Request(code))
+        .json()
+        .get("topicList")
+        .items()
+        .stream()
+        .map(Json::text)
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   private static void put(Connection connection, String kind, String key, String value) {
-    connection.act(
+    connection.callNameServer(
         "the server did not keep " + key,
-        () -> connection.api().putKVConfigValue(kind, key, value, connection.timeoutMs()));
+        new Request(PUT_VALUE).with("namespace", kind).with("key", key).with("value", value));
   }
 
   private static void remove(Connection connection, String kind, Set<String> keys) {
     for (String key : keys) {
-      connection.act(
+      connection.callNameServer(
           "the server did not forget " + key,
-          () -> connection.api().deleteKVConfigValue(kind, key, connection.timeoutMs()));
+          new Request(DELETE_VALUE).with("namespace", kind).with("key", key));
     }
   }
 

@@ -1,17 +1,19 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Request;
 import io.escrowmq.openmessaging.core.Connection;
 import io.escrowmq.openmessaging.core.DriverException;
 import io.escrowmq.openmessaging.core.Problem;
 import io.escrowmq.openmessaging.core.Selection;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.client.exception.MQClientException;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,7 @@ final class QueueRules {
   static final String NAMESPACES = "OPENMESSAGING_NAMESPACES";
 
   private static final Logger log = LoggerFactory.getLogger(QueueRules.class);
+  private static final int VALUES = 219;
   private static final String TO = ">";
   private static final long AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -53,22 +56,14 @@ final class QueueRules {
 
   /** The server's values of a namespace. */
   static Map<String, String> values(Connection connection, String namespace) {
-    return connection.ask(
-        "the rules of queues are not known",
-        () -> {
-          try {
-            return Map.copyOf(
-                connection
-                    .api()
-                    .getKVListByNamespace(namespace, connection.timeoutMs())
-                    .getTable());
-          } catch (MQClientException e) {
-            if (e.getResponseCode() == ResponseCode.QUERY_NOT_FOUND) {
-              return Map.of();
-            }
-            throw e;
-          }
-        });
+    Frame answer =
+        connection.callNameServer(
+            "the rules of queues are not known", new Request(VALUES).with("namespace", namespace));
+    Map<String, String> values = new HashMap<>();
+    if (answer.code() == Codes.SUCCESS) {
+      answer.json().get("table").members().forEach((key, value) -> values.put(key, value.text()));
+    }
+    return values;
   }
 
   /** Which messages of a topic its consumers get. */

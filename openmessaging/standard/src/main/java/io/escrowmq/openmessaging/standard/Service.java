@@ -92,7 +92,7 @@ abstract class Service<R> implements ServiceLifecycle, Client {
   public final QueueMetaData getQueueMetaData(String queue) {
     return Errors.translated(() -> {
       String topic = names().topic(queue);
-      return QueueParts.of(queue, topic, connection().route(topic));
+      return QueueParts.of(queue, topic, connection());
     });
   }
 

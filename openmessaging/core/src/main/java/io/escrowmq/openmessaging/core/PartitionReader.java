@@ -1,0 +1,315 @@
+package io.escrowmq.openmessaging.core;
+
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
+import io.escrowmq.light.internal.Group;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.Request;
+import io.escrowmq.light.internal.StoredMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads partitions from offsets that the application may choose, and hands over the messages of one
+ * of them at a time. A message counts as done when the application polls again. Thread-safe.
+ */
+public final class PartitionReader {
+
+  private static final Logger log = LoggerFactory.getLogger(PartitionReader.class);
+
+  private static final long COMMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
+
+  private final Connection connection;
+  private final Object lock = new Object();
+
+  /** In the order in which they get their turns. Guarded by the lock, as is all below. */
+  private final Map<QueueName, Cursor> cursors = new LinkedHashMap<>();
+
+  private Group group;
+  private long committedNanos = System.nanoTime();
+  private boolean failing;
+
+  /** Where one partition is read. */
+  private static final class Cursor {
+    /** Of the next message that the application gets. */
+    private long next;
+
+    /** The application has polled again since it got all before this. */
+    private long done = Group.NO_OFFSET;
+
+    private boolean paused;
+    private boolean pulling;
+    private @Nullable Frame answer;
+
+    Cursor(long next) {
+      this.next = next;
+    }
+  }
+
+  /** Reads nothing yet, over a connection that stays the caller's. */
+  public PartitionReader(Connection connection, String consumerId) {
+    this.connection = connection;
+    this.group = new Group(consumerId, Group.Manner.POLL, List.of());
+  }
+
+  /**
+   * Joins the consumers with this id. What this returns leaves them.
+   *
+   * @param shares hears which partitions would be this consumer's; must not block
+   */
+  public Runnable join(Map<String, Selection> topics, Wire.Shares shares) {
+    List<io.escrowmq.light.internal.Selection> all =
+        topics.entrySet().stream().map(it -> it.getValue().of(it.getKey())).toList();
+    synchronized (lock) {
+      group = new Group(group.name(), Group.Manner.POLL, all);
+      // What was pulled may have been chosen otherwise.
+      cursors.replaceAll((queue, cursor) -> moved(cursor, cursor.next));
+      return connection.wire().join(group, shares);
+    }
+  }
+
+  /** Of the partitions that are meant, exactly these are read from now on. Does not block. */
+  public void read(Predicate<QueueName> meant, Collection<QueueName> partitions) {
+    synchronized (lock) {
+      for (QueueName queue : List.copyOf(cursors.keySet())) {
+        if (meant.test(queue) && !partitions.contains(queue)) {
+          commitSoon(queue, Objects.requireNonNull(cursors.remove(queue)).done);
+        }
+      }
+      partitions.forEach(queue -> cursors.putIfAbsent(queue, new Cursor(Group.NO_OFFSET)));
+      lock.notifyAll();
+    }
+  }
+
+  /** Messages of one partition; none if there are none in time, or this thread is interrupted. */
+  public List<Fetched> poll(long timeoutMs) {
+    long deadline =
+        System.nanoTime()
+            + TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMs, Receiver.LONGEST_WAIT_MS));
+    synchronized (lock) {
+      cursors.values().forEach(cursor -> cursor.done = cursor.next);
+      if (System.nanoTime() - committedNanos >= COMMIT_NANOS) {
+        committedNanos = System.nanoTime();
+        cursors.forEach((queue, cursor) -> commitSoon(queue, cursor.done));
+      }
+      try {
+        List<Fetched> found = take();
+        for (long left = deadline - System.nanoTime();
+            found.isEmpty() && left > 0;
+            left = deadline - System.nanoTime()) {
+          TimeUnit.NANOSECONDS.timedWait(lock, left);
+          found = take();
+        }
+        return found;
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return List.of();
+      }
+    }
+  }
+
+  private List<Fetched> take() {
+    List<Fetched> found = List.of();
+    for (QueueName queue : List.copyOf(cursors.keySet())) {
+      Cursor cursor = Objects.requireNonNull(cursors.get(queue));
+      Frame answer = cursor.answer;
+      if (!cursor.paused && answer != null && found.isEmpty()) {
+        found = messagesOf(queue, answer);
+        cursor.next = answer.number("nextBeginOffset");
+        cursor.answer = null;
+        cursors.remove(queue);
+        cursors.put(queue, cursor);
+      }
+      if (!cursor.paused && !cursor.pulling && cursor.answer == null) {
+        pull(queue, cursor);
+      }
+    }
+    return found;
+  }
+
+  private List<Fetched> messagesOf(QueueName queue, Frame answer) {
+    return answer.code() == Codes.SUCCESS
+        ? StoredMessage.allOf(answer.body()).stream()
+            .filter(group.selection(queue.topic())::takes)
+            .map(it -> new Fetched(it, queue.broker()))
+            .toList()
+        : List.of();
+  }
+
+  private void pull(QueueName queue, Cursor cursor) {
+    Group of = group;
+    cursor.pulling = true;
+    CompletableFuture<Long> from =
+        cursor.next == Group.NO_OFFSET
+            ? committedOffset(queue)
+            : CompletableFuture.completedFuture(cursor.next);
+    CompletableFuture<?> unused =
+        from.thenCompose(offset ->
+                connection.start(
+                    queue.broker(),
+                    of.pull(queue, Math.max(0, offset), Receiver.MOST_AT_ONCE, Group.NO_OFFSET),
+                    Codes.NOTHING_PULLED))
+            .whenComplete((answer, failure) -> {
+              if (failure == null) {
+                pulled(cursor, answer);
+              } else {
+                failed(queue, failure);
+                connection.wire().later(FAILURE_PAUSE, () -> pulled(cursor, null));
+              }
+            });
+  }
+
+  private void pulled(Cursor cursor, @Nullable Frame answer) {
+    synchronized (lock) {
+      failing &= answer == null;
+      cursor.pulling = false;
+      cursor.answer = answer;
+      lock.notifyAll();
+    }
+  }
+
+  /** One line when it begins to fail. */
+  private void failed(QueueName queue, Throwable failure) {
+    synchronized (lock) {
+      if (!failing && cursors.containsKey(queue)) {
+        failing = true;
+        log.warn("{}", Faults.of("No messages of " + queue + " for now", failure).getMessage());
+      }
+    }
+  }
+
+  /**
+   * Has the next poll of a partition begin at an offset.
+   *
+   * @throws DriverException if it is not read here, or has no such offset
+   */
+  public void seek(QueueName queue, long offset) {
+    long min = offset(Codes.MIN_OFFSET, queue);
+    long max = offset(Codes.MAX_OFFSET, queue);
+    if (offset < min || offset > max) {
+      throw new DriverException(
+          Problem.BAD_REQUEST,
+          "%s has the offsets %s to %s, not %s".formatted(queue, min, max, offset));
+    }
+    synchronized (lock) {
+      if (cursors.computeIfPresent(queue, (same, cursor) -> moved(cursor, offset)) == null) {
+        throw new DriverException(
+            Problem.BAD_REQUEST, queue + " is not read by this consumer: assign it first");
+      }
+      lock.notifyAll();
+    }
+  }
+
+  /** What is on its way goes to the former one. */
+  private static Cursor moved(Cursor former, long offset) {
+    Cursor cursor = new Cursor(offset);
+    cursor.paused = former.paused;
+    cursor.done = former.done;
+    return cursor;
+  }
+
+  /** Polls leave these partitions out, or no longer. */
+  public void pause(Collection<QueueName> partitions, boolean paused) {
+    synchronized (lock) {
+      partitions.stream()
+          .map(cursors::get)
+          .filter(Objects::nonNull)
+          .forEach(cursor -> cursor.paused = paused);
+      lock.notifyAll();
+    }
+  }
+
+  /** {@link Codes#MIN_OFFSET} or {@link Codes#MAX_OFFSET} of a partition. */
+  public long offset(int code, QueueName queue) {
+    return ask(queue, group().about(code, queue));
+  }
+
+  /** That of the first message which was stored at that time or later. */
+  public long offsetAt(QueueName queue, long timeMs) {
+    return ask(queue, group().about(Codes.OFFSET_AT_TIME, queue).with("timestamp", timeMs));
+  }
+
+  private long ask(QueueName queue, Request request) {
+    connection.partitions(queue.topic());
+    return connection.call("no answer about " + queue, queue.broker(), request).number("offset");
+  }
+
+  /** Where the consumers with this id go on, as the server has it; -1 if it has no offset. */
+  public long committed(QueueName queue) {
+    connection.partitions(queue.topic());
+    return connection.await("no answer about " + queue, committedOffset(queue));
+  }
+
+  private CompletableFuture<Long> committedOffset(QueueName queue) {
+    return connection
+        .start(
+            queue.broker(),
+            group().about(Codes.COMMITTED_OFFSET, queue),
+            Set.of(Codes.NOTHING_STORED))
+        .thenApply(
+            answer -> answer.code() == Codes.SUCCESS ? answer.number("offset") : Group.NO_OFFSET);
+  }
+
+  /** Tells the server that all messages which polls have returned are done, and waits. */
+  public void commitAll() {
+    List<CompletableFuture<?>> answers = new ArrayList<>();
+    synchronized (lock) {
+      cursors.values().forEach(cursor -> cursor.done = cursor.next);
+      cursors.forEach((queue, cursor) -> answers.add(commit(queue, cursor.done)));
+    }
+    DriverException.forEach(
+        answers, answer -> connection.await("the offsets were not committed", answer));
+  }
+
+  /**
+   * Reads nothing any more. What the last poll has returned comes again, unless it was committed.
+   */
+  public void close() {
+    List<CompletableFuture<?>> answers = new ArrayList<>();
+    synchronized (lock) {
+      cursors.forEach((queue, cursor) -> answers.add(commit(queue, cursor.done)));
+      cursors.clear();
+    }
+    try {
+      DriverException.forEach(
+          answers, answer -> connection.await("the last offsets were not committed", answer));
+    } catch (DriverException e) {
+      log.warn("Messages come again: {}", e.getMessage());
+    }
+  }
+
+  private void commitSoon(QueueName queue, long offset) {
+    CompletableFuture<?> unused =
+        commit(queue, offset)
+            .exceptionally(failure -> {
+              log.warn("{}", Faults.of("Messages of " + queue + " may come again", failure).getMessage());
+              return null;
+            });
+  }
+
+  private CompletableFuture<?> commit(QueueName queue, long offset) {
+    return offset == Group.NO_OFFSET
+        ? CompletableFuture.completedFuture(true)
+        : connection.start(queue.broker(), group.commit(queue, offset), Set.of());
+  }
+
+  private Group group() {
+    synchronized (lock) {
+      return group;
+    }
+  }
+}
