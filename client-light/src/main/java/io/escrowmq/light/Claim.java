@@ -35,7 +35,10 @@ final class Claim {
   private final Group group;
   private final QueueName queue;
   private final Link broker;
-  private final boolean locks;
+
+  /** Empty if no lock is needed. */
+  private final String lockOwner;
+
   private volatile long lockedNanos = System.nanoTime() - LOCK_NANOS;
 
   /** A broker that starts anew has forgotten the lock. */
@@ -46,12 +49,27 @@ final class Claim {
   private volatile CompletableFuture<?> commit = Futures.DONE;
   private volatile CompletableFuture<?> renewal = Futures.DONE;
 
-  Claim(Session session, Listening listening, QueueName queue) {
+  /**
+   * Where a broadcast begins.
+   *
+   * @param offset {@link Group#NO_OFFSET} if that is not known
+   * @param sinceMs then with the messages stored since this time; 0 for the queue's end
+   */
+  record Place(long offset, long sinceMs) {
+    static final Place END = new Place(Group.NO_OFFSET, 0);
+  }
+
+  /**
+   * Tells the broker nothing yet.
+   *
+   * @param owner of the lock: not the client, whose last subscription may still have a message
+   */
+  Claim(Session session, Listening listening, QueueName queue, String owner) {
     this.session = session;
     this.group = listening.group();
     this.queue = queue;
     this.broker = session.routes().brokers().named(queue.broker());
-    this.locks = listening.isOrdered() && !isBroadcast();
+    this.lockOwner = listening.isOrdered() && !isBroadcast() ? owner : "";
   }
 
   QueueName queue() {
@@ -67,22 +85,31 @@ final class Claim {
   }
 
   /** Where to begin; {@link Group#NO_OFFSET} while another member has the lock. */
-  CompletableFuture<Long> take(long placeOfBroadcast) {
-    if (isBroadcast()) {
-      return placeOfBroadcast == Group.NO_OFFSET
-          ? offset(Codes.MAX_OFFSET)
-          : CompletableFuture.completedFuture(placeOfBroadcast);
+  CompletableFuture<Long> take(Place place) {
+    if (!isBroadcast()) {
+      CompletableFuture<Boolean> locked = locks() ? lock() : Futures.DONE;
+      renewal = locked;
+      return locked.thenCompose(mine ->
+          mine
+              ? offset(group.about(Codes.COMMITTED_OFFSET, queue))
+              : CompletableFuture.completedFuture(Group.NO_OFFSET));
     }
-    return (locks ? lock() : Futures.DONE)
-        .thenCompose(mine ->
-            mine
-                ? offset(Codes.COMMITTED_OFFSET)
-                : CompletableFuture.completedFuture(Group.NO_OFFSET));
+    if (place.offset() != Group.NO_OFFSET) {
+      return CompletableFuture.completedFuture(place.offset());
+    }
+    return offset(
+        place.sinceMs() == 0
+            ? group.about(Codes.MAX_OFFSET, queue)
+            : group.about(Codes.OFFSET_AT_TIME, queue).with("timestamp", place.sinceMs()));
+  }
+
+  private boolean locks() {
+    return !lockOwner.isEmpty();
   }
 
   /** A new group begins at 0, and its first pull is told where the oldest message is. */
-  private CompletableFuture<Long> offset(int code) {
-    Exchange.Ask ask = ask(group.about(code, queue), Set.of(Codes.NOTHING_STORED), () -> true);
+  private CompletableFuture<Long> offset(Request request) {
+    Exchange.Ask ask = ask(request, Set.of(Codes.NOTHING_STORED), () -> true);
     return Exchange.begin(session.transport(), ask)
         .thenApply(answer -> {
           long offset = answer.code() == Codes.SUCCESS ? Math.max(0, answer.number("offset")) : 0;
@@ -95,7 +122,7 @@ final class Claim {
     long askedNanos = System.nanoTime();
     Connection over = broker.ready();
     return session
-        .askBriefly(ask(group.locking(Codes.LOCK, queue, session.clientId()), Set.of(), () -> true))
+        .askBriefly(ask(group.locking(Codes.LOCK, queue, lockOwner), Set.of(), () -> true))
         .thenApply(answer -> {
           boolean mine = !answer.json().get("lockOKMQSet").items().isEmpty();
           lockedNanos = mine ? askedNanos : askedNanos - LOCK_NANOS;
@@ -106,13 +133,13 @@ final class Claim {
 
   /** False if the order is at risk, because another member may have the lock. */
   boolean isSafe() {
-    return !locks || System.nanoTime() - lockedNanos < LOCK_NANOS;
+    return !locks() || System.nanoTime() - lockedNanos < LOCK_NANOS;
   }
 
   /** For the timer's thread. Without an answer the lock lasts as long as it did. */
   void renewIfDue(long nowNanos) {
     Connection now = broker.ready();
-    if (locks
+    if (locks()
         && now != null
         && renewal.isDone()
         && (nowNanos - lockedNanos >= RENEWAL_NANOS || !now.equals(lockedOver))) {
@@ -160,9 +187,9 @@ final class Claim {
                 return true;
               });
     }
-    return locks && quiet
-        ? said.thenCompose(before ->
-            session.farewell(broker, group.locking(Codes.UNLOCK, queue, session.clientId())))
+    return locks() && quiet
+        ? said.thenCompose(
+            before -> session.farewell(broker, group.locking(Codes.UNLOCK, queue, lockOwner)))
         : said;
   }
 

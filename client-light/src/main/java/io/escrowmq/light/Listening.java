@@ -132,7 +132,7 @@ public final class Listening {
    * they may be in the group too. That is cheaper for brokers than lending single messages, and the
    * queues of a client that dies go to the others at once. But a slow client's queues wait for it,
    * and clients beyond the number of queues get nothing. All clients of a group have to say the
-   * same, and a client has one such subscription for each group.
+   * same, and a client has one such subscription for each group at a time.
    */
   public Listening byQueue() {
     return with(Group.Manner.PULL, group.selections());

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,11 +44,20 @@ final class Member {
   /** A broker forgets a member with its connection. */
   private final Map<Link, Connection> greeted = new ConcurrentHashMap<>();
 
-  private final AtomicBoolean sharing = new AtomicBoolean();
+  private final CompletableFuture<Boolean> gone = new CompletableFuture<>();
   private volatile boolean outdated;
   private volatile long dueNanos = System.nanoTime() + ROUND_NANOS;
   private volatile @Nullable ClientException trouble;
-  private volatile boolean left;
+  private volatile Stage stage = Stage.IN;
+
+  /** The round that runs; before the first one, the departure of this client's former member. */
+  private volatile CompletableFuture<?> earlier;
+
+  private enum Stage {
+    IN,
+    LEAVING,
+    LEFT
+  }
 
   /** Hears what concerns the member. Must not block. */
   interface Watcher {
@@ -64,7 +72,7 @@ final class Member {
   /**
    * Joins when it is first cared for.
    *
-   * @throws IllegalStateException if the client is a member already
+   * @throws IllegalStateException if the client is a member already, and is not leaving
    */
   Member(Session session, Group group, Watcher watcher) {
     this.session = session;
@@ -75,12 +83,25 @@ final class Member {
       topics.put(
           topic, new TopicWatch(session.routes(), group, topic, route -> routed(topic, route)));
     }
-    if (session.members().putIfAbsent(group.name(), this) != null) {
+    this.earlier = Futures.DONE;
+    if (!equals(
+        session
+            .members()
+            .merge(
+                group.name(),
+                this,
+                (former, next) -> former.stage == Stage.IN ? former : follow(former)))) {
       throw new IllegalStateException(
           "this client reads the queues of group "
               + group.name()
               + " already: close that subscription first, or name all topics in one");
     }
+  }
+
+  /** Brokers know both by one id, so the last words of the former one have to come first. */
+  private Member follow(Member former) {
+    earlier = former.gone;
+    return this;
   }
 
   private void routed(String topic, Route route) {
@@ -91,7 +112,8 @@ final class Member {
   }
 
   void care(long nowNanos) {
-    if (!left) {
+    if (stays()) {
+      runRound();
       topics.values().forEach(topic -> topic.care(nowNanos));
       if (nowNanos - dueNanos >= 0 || greeted.keySet().stream().anyMatch(this::hasForgotten)) {
         dueNanos = nowNanos + ROUND_NANOS;
@@ -125,23 +147,30 @@ final class Member {
   }
 
   private void runRound() {
-    if (outdated && !left && sharing.compareAndSet(false, true)) {
+    CompletableFuture<Boolean> mine = new CompletableFuture<>();
+    synchronized (this) {
+      if (!outdated || !stays() || !earlier.isDone()) {
+        return;
+      }
       outdated = false;
-      Futures.then(round(Map.copyOf(queues)), (done, failure) -> ended(failure));
+      earlier = mine;
     }
+    Futures.then(
+        round(Map.copyOf(queues)),
+        (done, failure) -> {
+          ended(failure);
+          mine.complete(true);
+          runRound();
+        });
+  }
+
+  private boolean stays() {
+    return stage != Stage.LEFT;
   }
 
   /** A broker that is away does not keep the queues of the others from being shared out. */
   private CompletableFuture<?> round(Map<String, List<QueueName>> all) {
-    List<Link> brokers =
-        all.values().stream()
-            .flatMap(List::stream)
-            .map(QueueName::broker)
-            .distinct()
-            .sorted()
-            .map(session.routes().brokers()::named)
-            .toList();
-    List<CompletableFuture<Link>> greetings = brokers.stream().map(this::greet).toList();
+    List<CompletableFuture<Link>> greetings = brokersOf(all).stream().map(this::greet).toList();
     return Futures.allEnded(greetings)
         .thenCompose(ended -> members(greetings))
         .thenAccept(members -> share(all, members))
@@ -185,7 +214,7 @@ final class Member {
           ClientException.Kind.UNAVAILABLE,
           "the broker does not know this member of " + group + " yet");
     }
-    if (!left) {
+    if (stays()) {
       all.forEach(
           (topic, its) -> watcher.shared(topic, its, QueueName.share(its, self, members.size())));
     }
@@ -194,18 +223,16 @@ final class Member {
   private void ended(@Nullable ClientException failure) {
     if (failure != null) {
       dueNanos = System.nanoTime() + RETRY_NANOS;
-      if (trouble == null && !left) {
+      if (trouble == null && stays()) {
         log.warn("{} is held up, and tries again: {}", group, failure.getMessage());
       }
     }
     trouble = failure;
-    sharing.set(false);
-    runRound();
   }
 
   private CompletableFuture<Frame> ask(Link broker, Request request) {
     return session.askBriefly(
-        new Exchange.Ask(broker, request, "joining " + group, Set.of(), () -> !left, true));
+        new Exchange.Ask(broker, request, "joining " + group, Set.of(), this::stays, true));
   }
 
   Optional<ClientException> trouble() {
@@ -215,22 +242,40 @@ final class Member {
         .or(() -> Optional.ofNullable(trouble));
   }
 
-  /** Leaves the group; does not wait for a broker that is away. */
+  /** Another member of this client may be made from now on; it joins when this one is gone. */
+  synchronized void willLeave() {
+    stage = stays() ? Stage.LEAVING : Stage.LEFT;
+  }
+
+  /** Leaves the group, behind its last heartbeat; does not wait for a broker that is away. */
   CompletableFuture<?> leave() {
-    if (left) {
-      return Futures.DONE;
+    synchronized (this) {
+      if (!stays()) {
+        return gone;
+      }
+      stage = Stage.LEFT;
     }
-    left = true;
-    List<CompletableFuture<Frame>> farewells =
-        queues.values().stream()
-            .flatMap(List::stream)
-            .map(QueueName::broker)
-            .distinct()
-            .map(broker ->
-                session.farewell(
-                    session.routes().brokers().named(broker), group.leaving(session.clientId())))
-            .toList();
-    session.members().remove(group.name(), this);
-    return Futures.allEnded(farewells);
+    Futures.then(
+        earlier.thenCompose(
+            ended -> Futures.allEnded(brokersOf(queues).stream().map(this::farewell).toList())),
+        (said, failure) -> {
+          session.members().remove(group.name(), this);
+          gone.complete(true);
+        });
+    return gone;
+  }
+
+  private CompletableFuture<Frame> farewell(Link broker) {
+    return session.farewell(broker, group.leaving(session.clientId()));
+  }
+
+  private List<Link> brokersOf(Map<String, List<QueueName>> all) {
+    return all.values().stream()
+        .flatMap(List::stream)
+        .map(QueueName::broker)
+        .distinct()
+        .sorted()
+        .map(session.routes().brokers()::named)
+        .toList();
   }
 }

@@ -13,9 +13,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** Reads the queues that are a member's share, or all of them for a broadcast. */
 final class Pulls implements Source, Member.Watcher {
 
+  /** The clocks of client and broker may differ by so much. */
+  private static final long MARGIN_MS = 60_000;
+
   private final Session session;
   private final Workers workers;
   private final Member member;
+  private final String owner;
+  private final Claim.Place sinceTheStart =
+      new Claim.Place(Group.NO_OFFSET, System.currentTimeMillis() - MARGIN_MS);
 
   /** By topic. */
   private final Map<String, List<QueueName>> shares = new ConcurrentHashMap<>();
@@ -27,18 +33,19 @@ final class Pulls implements Source, Member.Watcher {
   private final Queue<QueueReader> resting = new ConcurrentLinkedQueue<>();
 
   /** Where a broadcast goes on. No broker keeps that. */
-  private final Map<QueueName, Long> places = new ConcurrentHashMap<>();
+  private final Map<QueueName, Claim.Place> places = new ConcurrentHashMap<>();
 
   Pulls(Session session, Workers workers) {
     this.session = session;
     this.workers = workers;
+    this.owner = session.clientId() + "#" + session.ids().next();
     this.member = new Member(session, workers.listening().group(), this);
   }
 
   @Override
   public void shared(String topic, List<QueueName> all, List<QueueName> mine) {
-    // All that is in a queue which comes later was sent while this member ran.
-    long start = shares.containsKey(topic) ? 0 : Group.NO_OFFSET;
+    // A queue that comes later may be new, with messages that were sent while this member ran.
+    Claim.Place start = shares.containsKey(topic) ? sinceTheStart : Claim.Place.END;
     all.forEach(queue -> places.putIfAbsent(queue, start));
     shares.put(topic, mine);
     for (QueueReader reader : readers.values()) {
@@ -60,14 +67,16 @@ final class Pulls implements Source, Member.Watcher {
   }
 
   private void takeUp(QueueName queue) {
-    QueueReader reader = new QueueReader(session, workers, queue, resting::add);
+    QueueReader reader =
+        new QueueReader(
+            session, workers, new Claim(session, workers.listening(), queue, owner), resting::add);
     if (readers.putIfAbsent(queue, reader) == null) {
-      reader.start(places.getOrDefault(queue, Group.NO_OFFSET));
+      reader.start(places.getOrDefault(queue, Claim.Place.END));
       Futures.then(
           reader.ended(),
           (offset, failure) -> {
             if (offset != null && offset != Group.NO_OFFSET) {
-              places.put(queue, offset);
+              places.put(queue, new Claim.Place(offset, 0));
             }
             readers.remove(queue);
           });
@@ -123,6 +132,7 @@ final class Pulls implements Source, Member.Watcher {
 
   @Override
   public void beginToClose() {
+    member.willLeave();
     readers.values().forEach(QueueReader::close);
   }
 

@@ -57,10 +57,10 @@ final class QueueReader {
    *
    * @param rest has {@link #pull} called once the workers have room
    */
-  QueueReader(Session session, Workers workers, QueueName queue, Consumer<QueueReader> rest) {
+  QueueReader(Session session, Workers workers, Claim claim, Consumer<QueueReader> rest) {
     this.session = session;
     this.workers = workers;
-    this.claim = new Claim(session, workers.listening(), queue);
+    this.claim = claim;
     this.rest = rest;
   }
 
@@ -68,8 +68,8 @@ final class QueueReader {
     return claim.queue();
   }
 
-  /** Begins where the group is; a broadcast at this offset, or else at the queue's end. */
-  void start(long place) {
+  /** Begins where the group is; a broadcast at this place. */
+  void start(Claim.Place place) {
     if (!progress.isClosed()) {
       then(
           claim.take(place),
@@ -127,7 +127,7 @@ final class QueueReader {
     long end = answer.number("nextBeginOffset");
     if (answer.code() == Codes.OFFSET_MOVED && end < progress.next()) {
       log.warn("{} goes back to offset {} in {}, which has no more", workers, end, queue());
-      moveTo(end);
+      moveTo(Math.min(end, progress.done()));
       return 0;
     }
     Selection selection = workers.listening().group().selection(queue().topic());

@@ -2,6 +2,7 @@ package io.escrowmq.light;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -119,15 +120,20 @@ public final class Subscription implements AutoCloseable {
   }
 
   void finish(long deadlineNanos) throws InterruptedException {
+    CompletableFuture<?> left;
     try {
-      workers.awaitSettled(deadlineNanos);
+      try {
+        workers.awaitSettled(deadlineNanos);
+      } finally {
+        abandon();
+      }
+      if (!workers.awaitSettled(System.nanoTime() + FAREWELL_NANOS)) {
+        log.warn("{} has ended with messages unfinished; they come again", workers);
+      }
     } finally {
-      abandon();
+      left = source.leave(); // also in a hurry: nobody else would get its queues
     }
-    if (!workers.awaitSettled(System.nanoTime() + FAREWELL_NANOS)) {
-      log.warn("{} has ended with messages unfinished; they come again", workers);
-    }
-    if (!Futures.endsInTime(source.leave(), System.nanoTime() + 3 * FAREWELL_NANOS)) {
+    if (!Futures.endsInTime(left, System.nanoTime() + 3 * FAREWELL_NANOS)) {
       log.debug("{} stays a member until its connection ends", listening);
     }
   }

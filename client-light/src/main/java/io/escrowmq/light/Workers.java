@@ -1,10 +1,13 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Frame;
 import io.escrowmq.light.internal.Properties;
 import io.escrowmq.light.internal.Request;
 import io.escrowmq.light.internal.StoredMessage;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -159,20 +162,31 @@ final class Workers {
     if (listening.broadcasts()) {
       return false;
     }
-    Request request = listening.group().sendBack(held.message(), delayLevel);
-    // By this the broker tells why it is a dead letter; it knows nothing of attempts in order.
-    listening
-        .failures()
-        .attempts()
-        .ifPresent(most -> request.with("maxReconsumeTimes", attempt >= most ? 0 : most - 1));
-    String what = "giving back message " + held.message().id();
+    StoredMessage message = held.message();
+    OptionalInt most = listening.failures().attempts();
+    boolean isLast = attempt >= most.orElse(Integer.MAX_VALUE);
+    Request back = listening.group().sendBack(message, delayLevel);
+    most.ifPresent(limit -> back.with("maxReconsumeTimes", limit - 1));
     try {
-      Futures.await(session.ask(held.broker(), request, what), () -> what);
+      // The broker knows nothing of attempts in order, and may have deleted the message by now.
+      if ((isLast && attempt > message.earlierAttempts() + 1)
+          || ask(held, back, Set.of(Codes.SYSTEM_ERROR)).code() != Codes.SUCCESS) {
+        ask(held, listening.group().copy(message, delayLevel, attempt, most), Set.of());
+      }
       return true;
     } catch (ClientException e) {
       log.warn("{}; it is tried here again", e.getMessage());
       return false;
     }
+  }
+
+  private Frame ask(Held held, Request request, Set<Integer> others) {
+    String what = "giving back message " + held.message().id();
+    return Futures.await(
+        Exchange.begin(
+            session.transport(),
+            new Exchange.Ask(held.broker(), request, what, others, () -> true)),
+        () -> what);
   }
 
   /** Calls the listener; returns what it threw. */

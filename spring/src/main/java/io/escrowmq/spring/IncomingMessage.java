@@ -36,17 +36,7 @@ public final class IncomingMessage {
 
   /** The bytes of the payload. */
   public byte[] body() {
-    if (official != null) {
-      return official.body();
-    }
-    try {
-      return message.body();
-    } catch (IllegalStateException packedOtherwise) {
-      if (!OfficialClient.IS_THERE) {
-        throw packedOtherwise;
-      }
-      return official().body();
-    }
+    return official == null ? Wire.stored(message).unpackedByAnyMeans() : official.body();
   }
 
   /** See {@link OutgoingMessage#tag}. */

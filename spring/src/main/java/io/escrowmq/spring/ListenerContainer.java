@@ -21,11 +21,10 @@ final class ListenerContainer {
   private final Deliveries deliveries;
   private volatile io.escrowmq.light.@Nullable Subscription receiving;
   private volatile boolean wanted;
-  private volatile @Nullable String failure;
   private boolean stopped;
 
-  /** A subscription begins only when the one before it has ended, which may take 20 s. */
-  private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(true);
+  /** Of all subscriptions that it had; each may take 20 s. */
+  private CompletableFuture<?> ends = CompletableFuture.completedFuture(true);
 
   ListenerContainer(SharedClient client, Deliveries deliveries) {
     this.client = client;
@@ -47,7 +46,6 @@ final class ListenerContainer {
     if (!stopped && wanted && receiving == null) {
       Listening listening = subscription().listening().onFailure(deliveries::failed);
       receiving = client.get().listen(listening, subscription().manner().batch(), deliveries::call);
-      failure = null;
     }
   }
 
@@ -98,17 +96,15 @@ final class ListenerContainer {
 
   /** Receives again, in a moment. */
   synchronized void resume() {
-    if (!wanted) {
-      wanted = true;
-      change(this::start);
-    }
+    wanted = true;
+    start();
   }
 
   /** Takes no further messages; what this returns ends when those that have begun are done. */
   synchronized CompletableFuture<?> stop() {
     stopped = true;
     end();
-    return lastChange;
+    return ends;
   }
 
   private void end() {
@@ -116,27 +112,17 @@ final class ListenerContainer {
     receiving = null;
     if (current != null) {
       Wire.beginToClose(current);
-      change(current::close);
+      ends =
+          CompletableFuture.allOf(
+              ends,
+              CompletableFuture.runAsync(current::close, task -> Threads.start("pause", task)));
     }
-  }
-
-  private void change(Runnable step) {
-    lastChange =
-        lastChange
-            .thenRunAsync(step, task -> Threads.start("pause", task))
-            .exceptionally(why -> {
-              log.error("{} cannot be paused or resumed", this, why);
-              failure = "it cannot start: " + why.getMessage();
-              return null;
-            });
   }
 
   /** Why no messages come; empty if they do, or if nobody has sent to the topic yet. */
   Optional<String> trouble() {
     io.escrowmq.light.Subscription current = receiving;
-    return current == null
-        ? Optional.ofNullable(wanted ? failure : null)
-        : current.trouble().map(this::explained);
+    return current == null ? Optional.empty() : current.trouble().map(this::explained);
   }
 
   private String explained(ClientException why) {

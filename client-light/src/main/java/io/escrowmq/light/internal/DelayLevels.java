@@ -29,6 +29,15 @@ public final class DelayLevels {
     return SECONDS.stream().skip(FIRST_USUAL).map(Duration::ofSeconds).toList();
   }
 
+  /**
+   * The level if it is the number of a pause; else that of the usual one after so many attempts.
+   */
+  static int numberOf(int level, int attempts) {
+    return level > 0 && level <= SECONDS.size()
+        ? level
+        : FIRST_USUAL + Math.min(attempts, SECONDS.size() - FIRST_USUAL);
+  }
+
   /** The number of a pause, or else its milliseconds, which only EscrowMQ reads; 1 s at least. */
   public static int of(Duration pause) {
     int ms = (int) Math.min(Math.max(pause.toMillis(), SECOND_MS), Integer.MAX_VALUE);

@@ -1,6 +1,8 @@
 package io.escrowmq.light.internal;
 
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -183,6 +185,34 @@ public record Group(String name, Manner manner, List<Selection> selections) {
         .with("originMsgId", message.id())
         .with("originTopic", message.topic())
         .with("delayLevel", delayLevel);
+  }
+
+  /**
+   * The same as {@link #sendBack}, but it brings the message, and says how often it has failed. Its
+   * pause is the usual one, unless it has a number.
+   *
+   * @param most attempts; empty for the group's limit
+   */
+  public Request copy(StoredMessage message, int delayLevel, int attempts, OptionalInt most) {
+    Map<String, String> properties = Properties.all(message.properties());
+    properties
+        .keySet()
+        .removeIf(key ->
+            key.startsWith("TIMER_") || key.equals("TRAN_MSG") || key.equals(Properties.RECEIPT));
+    if (!message.topic().equals(retryTopic())) {
+      properties.put(Properties.RETRY_TOPIC, message.topic());
+      properties.put("ORIGIN_MESSAGE_ID", message.placeId());
+    }
+    properties.put("DELAY", Integer.toString(DelayLevels.numberOf(delayLevel, attempts)));
+    Request request =
+        new Request(Codes.SEND)
+            .sending(name, retryTopic(), 0, message.bornMs(), message.compression())
+            .with("reconsumeTimes", attempts)
+            .with("properties", Properties.text(properties))
+            .withBody(StoredMessage.unpack(message.body(), 0));
+    OptionalInt limit = delayLevel == DelayLevels.NEVER ? OptionalInt.of(attempts - 1) : most;
+    limit.ifPresent(it -> request.with("maxReconsumeTimes", it));
+    return request;
   }
 
   @Override

@@ -108,6 +108,14 @@ public final class Properties {
     return end < 0 ? text.length() : end;
   }
 
+  /** As the protocol writes them. */
+  public static String text(Map<String, String> properties) {
+    StringBuilder text = new StringBuilder();
+    properties.forEach(
+        (name, value) -> text.append(name).append(NAME_END).append(value).append(VALUE_END));
+    return text.toString();
+  }
+
   /** All of them, in their order, in a map that is the caller's. */
   public static Map<String, String> all(String text) {
     Map<String, String> all = new LinkedHashMap<>();

@@ -122,17 +122,52 @@ public record StoredMessage(
     return Properties.find(properties, name);
   }
 
-  /**
-   * What its producer called it; if nothing, where it is stored, as official clients write that.
-   */
+  /** What its producer called it; if nothing, its {@link #placeId}. */
   public String id() {
-    return property(Properties.ID)
-        .orElseGet(() -> {
-          HexFormat hex = HexFormat.of().withUpperCase();
-          int from = bytes.arrayOffset() + storeHostAt();
-          return hex.formatHex(bytes.array(), from, from + hostBytes(systemFlag & STORE_HOST_V6))
-              + hex.toHexDigits(position());
-        });
+    return property(Properties.ID).orElseGet(this::placeId);
+  }
+
+  /** Where it is stored, as official clients write that. */
+  String placeId() {
+    HexFormat hex = HexFormat.of().withUpperCase();
+    int from = bytes.arrayOffset() + storeHostAt();
+    return hex.formatHex(bytes.array(), from, from + hostBytes(systemFlag & STORE_HOST_V6))
+        + hex.toHexDigits(position());
+  }
+
+  /** The bits of the system flag that say how the body is packed. */
+  int compression() {
+    return systemFlag & (COMPRESSED | COMPRESSION);
+  }
+
+  /**
+   * As {@link #unpack}; LZ4 and Zstandard by the official client, if the application has it.
+   *
+   * @throws IllegalStateException if it cannot be unpacked
+   */
+  public byte[] unpackedByAnyMeans() {
+    if (isOurs(systemFlag)) {
+      return unpack(body, systemFlag);
+    }
+    try {
+      Object decoded =
+          Class.forName("org.apache.rocketmq.common.message.MessageDecoder")
+              .getMethod("clientDecode", ByteBuffer.class, boolean.class)
+              .invoke(null, bytes.duplicate(), true);
+      if (decoded == null) {
+        throw new IllegalStateException("the body is marked as compressed, and is damaged");
+      }
+      return (byte[]) decoded.getClass().getMethod("getBody").invoke(decoded);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "the body is compressed with LZ4 or Zstandard. Have its producer use ZLIB, or add the dependency io.escrowmq:escrowmq-client",
+          e);
+    }
+  }
+
+  private static boolean isOurs(int systemFlag) {
+    int kind = systemFlag & COMPRESSION;
+    return (systemFlag & COMPRESSED) == 0 || kind == 0 || kind == ZLIB;
   }
 
   /** Its place in the broker's store. */
@@ -185,8 +220,7 @@ public record StoredMessage(
     if ((systemFlag & COMPRESSED) == 0) {
       return Arrays.copyOfRange(body.array(), from, from + body.remaining());
     }
-    int kind = systemFlag & COMPRESSION;
-    if (kind != 0 && kind != ZLIB) {
+    if (!isOurs(systemFlag)) {
       throw new IllegalStateException(
           "the body is compressed with LZ4 or Zstandard, and this client has only zlib. Have its"
               + " producer use ZLIB, or receive it with the official client");

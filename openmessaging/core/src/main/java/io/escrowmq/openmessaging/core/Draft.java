@@ -83,11 +83,7 @@ public final class Draft {
 
   /** As the protocol writes them. */
   String propertiesText() {
-    String text = "";
-    for (Map.Entry<String, String> property : properties.entrySet()) {
-      text = Properties.with(text, property.getKey(), property.getValue());
-    }
-    return text;
+    return Properties.text(properties);
   }
 
   byte[] body() {

@@ -37,9 +37,7 @@ public record Fetched(StoredMessage stored, String topic, String broker, int ear
    * @throws DriverException if it cannot be unpacked
    */
   public byte[] body() {
-    return Faults.translated(
-        "message " + id() + " cannot be read",
-        () -> StoredMessage.unpack(stored.body(), stored.systemFlag()));
+    return Faults.translated("message " + id() + " cannot be read", stored::unpackedByAnyMeans);
   }
 
   /** Null if there is none. */

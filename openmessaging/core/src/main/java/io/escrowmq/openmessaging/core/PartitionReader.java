@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -95,8 +96,14 @@ public final class PartitionReader {
     }
   }
 
-  /** Messages of one partition; none if there are none in time, or this thread is interrupted. */
-  public List<Fetched> poll(long timeoutMs) {
+  /**
+   * Messages of one partition; none if there are none in time, or this thread is interrupted.
+   *
+   * @param mapping for the application. If it fails, those before that message are returned; if
+   *     there are none, this fails too, and so does each poll until the partition is read from
+   *     elsewhere
+   */
+  public <T> List<T> poll(long timeoutMs, Function<Fetched, T> mapping) {
     long deadline =
         System.nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMs, Receiver.LONGEST_WAIT_MS));
@@ -107,12 +114,15 @@ public final class PartitionReader {
         cursors.forEach((queue, cursor) -> commitSoon(queue, cursor.done));
       }
       try {
-        List<Fetched> found = take();
+        List<T> found = take(mapping);
         for (long left = deadline - System.nanoTime();
             found.isEmpty() && left > 0;
             left = deadline - System.nanoTime()) {
-          TimeUnit.NANOSECONDS.timedWait(lock, left);
-          found = take();
+          if (cursors.values().stream()
+              .allMatch(cursor -> cursor.paused || cursor.answer == null)) {
+            TimeUnit.NANOSECONDS.timedWait(lock, left);
+          }
+          found = take(mapping);
         }
         return found;
       } catch (InterruptedException e) {
@@ -122,17 +132,16 @@ public final class PartitionReader {
     }
   }
 
-  private List<Fetched> take() {
-    List<Fetched> found = List.of();
+  private <T> List<T> take(Function<Fetched, T> mapping) {
+    List<T> found = List.of();
     for (QueueName queue : List.copyOf(cursors.keySet())) {
       Cursor cursor = Objects.requireNonNull(cursors.get(queue));
       Frame answer = cursor.answer;
       if (!cursor.paused && answer != null && found.isEmpty()) {
-        found = messagesOf(queue, answer);
-        cursor.next = answer.number("nextBeginOffset");
         cursor.answer = null;
         cursors.remove(queue);
         cursors.put(queue, cursor);
+        found = messagesOf(queue, cursor, answer, mapping);
       }
       if (!cursor.paused && !cursor.pulling && cursor.answer == null) {
         pull(queue, cursor);
@@ -141,13 +150,31 @@ public final class PartitionReader {
     return found;
   }
 
-  private List<Fetched> messagesOf(QueueName queue, Frame answer) {
-    return answer.code() == Codes.SUCCESS
-        ? StoredMessage.allOf(answer.body()).stream()
-            .filter(group.selection(queue.topic())::takes)
-            .map(it -> new Fetched(it, queue.broker()))
-            .toList()
-        : List.of();
+  private <T> List<T> messagesOf(
+      QueueName queue, Cursor cursor, Frame answer, Function<Fetched, T> mapping) {
+    List<T> found = new ArrayList<>();
+    for (StoredMessage message :
+        answer.code() == Codes.SUCCESS
+            ? StoredMessage.allOf(answer.body())
+            : List.<StoredMessage>of()) {
+      cursor.next = message.offset();
+      try {
+        if (group.selection(queue.topic()).takes(message)) {
+          found.add(mapping.apply(new Fetched(message, queue.broker())));
+        }
+      } catch (DriverException e) {
+        if (found.isEmpty()) {
+          throw new DriverException(
+              e.problem(),
+              "%s. To skip it, seek past offset %s of %s"
+                  .formatted(e.getMessage(), message.offset(), queue),
+              e);
+        }
+        return found;
+      }
+    }
+    cursor.next = answer.number("nextBeginOffset");
+    return found;
   }
 
   private void pull(QueueName queue, Cursor cursor) {
@@ -296,7 +323,9 @@ public final class PartitionReader {
     CompletableFuture<?> unused =
         commit(queue, offset)
             .exceptionally(failure -> {
-              log.warn("{}", Faults.of("Messages of " + queue + " may come again", failure).getMessage());
+              log.warn(
+                  "{}",
+                  Faults.of("Messages of " + queue + " may come again", failure).getMessage());
               return null;
             });
   }

@@ -18,7 +18,6 @@ import io.openmessaging.api.order.OrderAction;
 import io.openmessaging.api.order.OrderConsumer;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +37,8 @@ final class EscrowOrderConsumer extends Service<Connection> implements OrderCons
   private final Payloads payloads;
   private final Map<String, Subscription> subscriptions = new ConcurrentHashMap<>();
 
-  /** Of all topics. Guarded by this object, as is the next one. */
+  /** Of all topics. Guarded by this object. */
   private io.escrowmq.light.@Nullable Subscription listening;
-
-  /** Another selection of topics is listened to only when the last one has ended. */
-  private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(true);
 
   private record Subscription(Selection selection, Function<Fetched, OrderAction> listener) {}
 
@@ -139,33 +135,15 @@ final class EscrowOrderConsumer extends Service<Connection> implements OrderCons
     listening = null;
     if (former != null) {
       Wire.beginToClose(former);
+      new Thread(former::close, "openmessaging-unsubscribing").start();
     }
     if (now != null) {
-      lastChange =
-          lastChange
-              .thenRunAsync(
-                  () -> replace(former, now),
-                  task -> new Thread(task, "openmessaging-subscribing").start())
-              .exceptionally(why -> {
-                log.error("The consumer {} receives nothing", settings().consumerId(), why);
-                return null;
-              });
-    }
-  }
-
-  private void replace(io.escrowmq.light.@Nullable Subscription former, Connection connection) {
-    if (former != null) {
-      former.close();
-    }
-    synchronized (this) {
-      if (connection.equals(now())) {
-        begin(connection);
-      }
+      begin(now);
     }
   }
 
   private void begin(Connection connection) {
-    if (listening == null && !subscriptions.isEmpty()) {
+    if (!subscriptions.isEmpty()) {
       var selections =
           subscriptions.entrySet().stream()
               .map(it -> it.getValue().selection().of(it.getKey()))

@@ -233,7 +233,7 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
               Problem.BAD_REQUEST, "the consumer reads nothing: call subscribe or assign first");
         }
       }
-      return reader.poll(timeoutMs).stream().map(MessageMapping::received).toList();
+      return reader.poll(timeoutMs, MessageMapping::received);
     });
   }
 
