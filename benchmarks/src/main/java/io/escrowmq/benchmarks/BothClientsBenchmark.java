@@ -88,9 +88,13 @@ record BothClientsBenchmark(Setup setup, Target target) {
           .sendEach(Collections.nCopies(BACKLOG, message(backlog)))
           .forEach(CompletableFuture::join);
       compare(
-          "receiving, as each likes it",
+          "receiving by queue",
           () -> push(backlog, stored),
-          () -> listen(light, backlog, stored));
+          () -> listen(light, anew(backlog).byQueue(), stored));
+      compare(
+          "receiving, the light one by pops",
+          () -> push(backlog, stored),
+          () -> listen(light, anew(backlog), stored));
     }
   }
 
@@ -141,13 +145,17 @@ record BothClientsBenchmark(Setup setup, Target target) {
     }
   }
 
+  private static Listening anew(String topic) {
+    return Listening.to(topic, "bench-consumer-" + System.nanoTime());
+  }
+
   /** Copies the bodies, as the official client does; closing waits for the acknowledgements. */
-  private static Measurement listen(EscrowClient light, String topic, long stored)
+  private static Measurement listen(EscrowClient light, Listening listening, long stored)
       throws InterruptedException {
     Backlog backlog = new Backlog(stored);
     try (var _ =
         light.listen(
-            Listening.to(topic, "bench-consumer-" + System.nanoTime()),
+            listening,
             AT_ONCE,
             messages -> {
               messages.forEach(Received::body);

@@ -21,9 +21,9 @@ import org.springframework.messaging.converter.ByteArrayMessageConverter;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * What the Spring template adds to the official client: processor time of this process for a send,
- * in turns, and how long an application waits for its first messages: those are the first of a
- * server that has just started, too.
+ * What the Spring template costs: processor time of this process for a send, in turns with the
+ * official client, its threads, and how long an application waits for its first messages: those are
+ * the first of a server that has just started, too.
  */
 record SpringBenchmark(Setup setup) {
 
@@ -57,6 +57,13 @@ record SpringBenchmark(Setup setup) {
         setup.print("connected after %.0f ms%n", (System.nanoTime() - begin) / 1e6);
         firstMessages("in a transaction", within);
         firstMessages("outside of one", () -> template.send("spring", BODY));
+        setup.print(
+            "threads: %s%n",
+            Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .filter(name -> name.startsWith("escrowmq-"))
+                .sorted()
+                .toList());
         cost(server, () -> template.send("spring", BODY));
       }
     }
@@ -84,12 +91,9 @@ record SpringBenchmark(Setup setup) {
       spring.add(microseconds(template));
     }
     producer.shutdown();
-    double client = Turns.median(plain);
-    double both = Turns.median(spring);
     setup.print(
-        "processor time for a send, median of %d turns: official client %.1f us, template %.1f us,"
-            + " added %.1f us%n",
-        TURNS, client, both, both - client);
+        "processor time for a send, median of %d turns: official client %.1f us, template %.1f us%n",
+        TURNS, Turns.median(plain), Turns.median(spring));
   }
 
   private static double microseconds(Sender sender) throws Exception {

@@ -129,6 +129,7 @@ final class LoopbackServer implements AutoCloseable {
     return (request, line) -> {
       RemotingCommand response = response(request, ResponseCode.SUCCESS, "");
       response.addExtField(ANSWERED_BY, name);
+      response.addExtField("transactionId", "x");
       line.send(bytes(response));
     };
   }

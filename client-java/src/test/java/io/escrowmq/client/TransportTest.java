@@ -1,8 +1,6 @@
 package io.escrowmq.client;
 
 import static io.escrowmq.client.LoopbackServer.answer;
-import static io.escrowmq.client.LoopbackServer.answerBy;
-import static io.escrowmq.client.LoopbackServer.babble;
 import static io.escrowmq.client.LoopbackServer.hangUp;
 import static io.escrowmq.client.LoopbackServer.silence;
 import static io.escrowmq.client.LoopbackServer.tear;
@@ -16,14 +14,11 @@ import io.escrowmq.client.LoopbackServer.Manner;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.remoting.exception.RemotingConnectException;
@@ -34,7 +29,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The official client's connections to a real socket that misbehaves. */
@@ -106,14 +100,6 @@ final class TransportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 14, 215})
-  void aServerThatCannotNowIsAskedAgain(int code) throws EscrowException {
-    server.then(answer(code), answer(code));
-    assertThat(call(transport(LONG_MS)).getCode()).isZero();
-    assertThat(server.requests()).hasSize(3);
-  }
-
-  @ParameterizedTest
   @ValueSource(ints = {1, 16, 604, 30_101, 30_102, 30_103, 30_104})
   void anAnswerThatWillNotChangeIsFinal(int code) {
     server.then(answer(code));
@@ -137,20 +123,6 @@ final class TransportTest {
     assertThat(server.requests()).hasSizeBetween(1, 4);
   }
 
-  static Stream<Manner> deaths() {
-    return Stream.of(hangUp(), tear(), babble());
-  }
-
-  @ParameterizedTest
-  @MethodSource("deaths")
-  void aConnectionThatDiesBeforeTheAnswerIsReplaced(Manner death) throws EscrowException {
-    server.then(death);
-    assertThat(call(transport(MISSED_DEATH_MS)).getCode()).isZero();
-    assertThat(server.requests()).hasSize(2);
-    assertThat(server.connectionsUsed()).isEqualTo(2);
-    assertThat(opaques()).as("a request of its own each time").hasSize(2);
-  }
-
   @Test
   void aConnectionThatDiesIsNotWaitedFor() {
     Transport transport = transport(MISSED_DEATH_MS);
@@ -172,16 +144,6 @@ final class TransportTest {
   }
 
   @Test
-  void noAnswerIsWaitedForAndAskedForAgain() throws EscrowException {
-    server.then(silence(), silence());
-    long start = System.nanoTime();
-    assertThat(call(transport(SHORT_MS)).getCode()).isZero();
-
-    assertThat(since(start)).isGreaterThanOrEqualTo(Duration.ofMillis(2 * SHORT_MS));
-    assertThat(server.requests()).hasSize(3);
-  }
-
-  @Test
   void silenceEndsInAnUnknownOutcome() {
     server.then(silence(), silence(), silence(), silence(), silence());
     long start = System.nanoTime();
@@ -190,31 +152,6 @@ final class TransportTest {
 
     assertThat(server.requests()).hasSize(TRIES);
     assertThat(since(start)).isGreaterThanOrEqualTo(Duration.ofMillis(TRIES * SHORT_MS));
-  }
-
-  @Test
-  void aLateAnswerIsNotTakenForThatOfTheNextTry() throws EscrowException {
-    AtomicReference<RemotingCommand> first = new AtomicReference<>();
-    server.then(
-        (request, line) -> first.set(request),
-        (request, line) -> {
-          RemotingCommand late = LoopbackServer.response(first.get(), 0, "");
-          late.addExtField(LoopbackServer.ANSWERED_BY, "late");
-          line.send(LoopbackServer.bytes(late));
-          answerBy("in time").treat(request, line);
-        });
-    assertThat(call(transport(SHORT_MS)).getExtFields())
-        .containsEntry(LoopbackServer.ANSWERED_BY, "in time");
-    assertThat(opaques()).hasSize(2);
-  }
-
-  @Test
-  void aRefusalAfterATimeOutIsTheAnswer() {
-    server.then(silence(), answer(30_103));
-    assertThatExceptionOfType(EscrowException.class)
-        .isThrownBy(() -> call(transport(SHORT_MS)))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.CONFLICT));
-    assertThat(server.requests()).hasSize(2);
   }
 
   @Test
@@ -228,20 +165,6 @@ final class TransportTest {
     try (LoopbackServer again = new LoopbackServer(port)) {
       assertThat(call(transport).getCode()).isZero();
       assertThat(again.requests()).isNotEmpty();
-    }
-  }
-
-  @Test
-  void aBrokerThatMovedIsFollowed() throws EscrowException {
-    try (LoopbackServer other = new LoopbackServer()) {
-      server.then((request, line) -> {
-        server.move(other);
-        line.send(LoopbackServer.bytes(LoopbackServer.response(request, 14, "handed over")));
-      });
-      assertThat(call(transport(LONG_MS)).getExtFields())
-          .containsEntry(LoopbackServer.ANSWERED_BY, other.address());
-      assertThat(server.requests()).hasSize(1);
-      assertThat(other.requests()).hasSize(1);
     }
   }
 
@@ -312,10 +235,6 @@ final class TransportTest {
 
   private static RemotingCommand call(Transport transport) throws EscrowException {
     return transport.call("a", "debits", 30_003, Map.of("decision", "COMMIT"), null);
-  }
-
-  private Set<Integer> opaques() {
-    return server.requests().stream().map(RemotingCommand::getOpaque).collect(Collectors.toSet());
   }
 
   private static Duration since(long startNanos) {

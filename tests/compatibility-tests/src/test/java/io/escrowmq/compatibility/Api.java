@@ -5,6 +5,10 @@ import java.nio.file.Path;
 /** Modules that users compile their programs against. */
 enum Api {
   CLIENT("client-java", ".*"),
+  LIGHT("client-light", ".*"),
+  SPRING("spring", ".*"),
+  STARTER("spring-boot-starter", ".*"),
+  TESTING("testing", ".*"),
   INBOX("inbox", ".*"),
   STORAGE("spi-storage", ".*"),
   /** Who writes a protocol implements these; the others are the broker's, which may add to them. */

@@ -1,5 +1,6 @@
 package io.escrowmq.compatibility;
 
+import java.util.regex.Pattern;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,9 @@ import java.util.zip.ZipOutputStream;
 
 /** The compiled classes of a module as a jar in memory. */
 final class ApiClasses {
+  /** Public only for the project's own libraries. */
+  private static final Pattern INTERNAL = Pattern.compile("io.escrowmq.light.(internal|Wire).*");
+
   private ApiClasses() {}
 
   static byte[] jar(Path module) throws IOException {
@@ -56,7 +60,7 @@ final class ApiClasses {
     Path classes = module.resolve(Path.of("target", "classes"));
     List<Path> files;
     try (Stream<Path> all = Files.walk(classes)) {
-      files = all.filter(file -> file.toString().endsWith(".class")).sorted().toList();
+      files = all.filter(file -> file.toString().endsWith(".class") && !INTERNAL.matcher(classes.relativize(file).toString()).matches()).sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException("build " + module + " first", e);
     }

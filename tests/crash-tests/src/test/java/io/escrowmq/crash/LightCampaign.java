@@ -29,7 +29,7 @@ import org.awaitility.Awaitility;
 /**
  * Light clients that send all kinds of messages, each once, while servers and a sender's process
  * are killed in turns. Every send has to succeed. In the end the official client finds each message
- * once and in order, and a light listener has had them all.
+ * once and in order, and light listeners have had them all, by pops and by queue.
  */
 final class LightCampaign {
 
@@ -44,6 +44,7 @@ final class LightCampaign {
   private final String nameServers;
   private final Set<String> promised = ConcurrentHashMap.newKeySet();
   private final Set<String> heard = ConcurrentHashMap.newKeySet();
+  private final Set<String> heardByQueue = ConcurrentHashMap.newKeySet();
   private final Map<String, Outcome> journal = new ConcurrentHashMap<>();
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
   private final AtomicInteger storedByProcess = new AtomicInteger();
@@ -73,6 +74,7 @@ final class LightCampaign {
         client.listen(
             Listening.to(topic, "light").lease(Duration.ofSeconds(3)), it -> heard.add(it.text()));
       }
+      client.listen(LightSenderMain.byQueue(), it -> heardByQueue.add(it.text()));
       try {
         for (int round = 1; round <= rounds; round++) {
           round(round, killer);
@@ -88,7 +90,7 @@ final class LightCampaign {
           .forEach(promised::add);
       Awaitility.await("the listener to have all")
           .atMost(PATIENCE)
-          .until(() -> heard.containsAll(promised));
+          .until(() -> heard.containsAll(promised) && heardByQueue.containsAll(promised));
       compare();
     }
     System.out.printf(
@@ -165,8 +167,13 @@ final class LightCampaign {
     process
         .inputReader(UTF_8)
         .lines()
-        .filter(line -> line.matches("\\d+"))
-        .forEach(line -> storedByProcess.accumulateAndGet(Integer.parseInt(line), Math::max));
+        .forEach(line -> {
+          if (line.matches("\\d+")) {
+            storedByProcess.accumulateAndGet(Integer.parseInt(line), Math::max);
+          } else if (line.startsWith(LightSenderMain.HEARD)) {
+            heardByQueue.add(line.substring(LightSenderMain.HEARD.length()));
+          }
+        });
   }
 
   private void send(EscrowClient client, int sender) {

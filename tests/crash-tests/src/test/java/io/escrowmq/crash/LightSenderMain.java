@@ -1,6 +1,7 @@
 package io.escrowmq.crash;
 
 import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,9 +12,12 @@ import java.util.stream.IntStream;
 
 /**
  * A light client in a process that is killed. It sends numbered messages with idempotency keys,
- * from the number in its second argument on, and prints up to which number all are stored.
+ * from the number in its second argument on, and prints up to which number all are stored. It also
+ * reads queues of a group that it shares with the test, and prints what it has heard.
  */
 final class LightSenderMain {
+
+  static final String HEARD = "heard ";
 
   private static final int AT_ONCE = 8;
 
@@ -22,6 +26,7 @@ final class LightSenderMain {
   public static void main(String[] arguments) {
     Thread.ofPlatform().daemon().start(LightSenderMain::endWithTheTest);
     EscrowClient client = EscrowClient.at(arguments[0]).timeout(Duration.ofMinutes(5)).start();
+    client.listen(byQueue(), message -> System.out.println(HEARD + message.text()));
     for (int next = Integer.parseInt(arguments[1]); ; next += AT_ONCE) {
       client
           .sendEach(
@@ -30,6 +35,13 @@ final class LightSenderMain {
       System.out.println(next + AT_ONCE);
       LockSupport.parkNanos(LightCampaign.PAUSE.toNanos());
     }
+  }
+
+  static Listening byQueue() {
+    return Listening.to(MixedLoad.PLAIN, "light-queues")
+        .and(MixedLoad.DELAYED)
+        .and(MixedLoad.TRANSACTIONAL)
+        .byQueue();
   }
 
   static String keyOf(int number) {

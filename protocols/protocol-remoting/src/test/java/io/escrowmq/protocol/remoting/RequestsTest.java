@@ -207,6 +207,19 @@ final class RequestsTest {
         .isEqualTo(code == ErrorCode.OVERLOADED ? "[OVERLOAD]" + remark : remark);
   }
 
+  @ParameterizedTest
+  @CsvSource({"STORE_FULL, false", "NOT_SERVING, false", "STORE_FAILED,"})
+  void aFirstTryHearsWhenItSurelyWasNotStored(ErrorCode code, String stored) throws IOException {
+    Map<String, String> first = send("T", "");
+    first.put("repeated", "false");
+    broker.failNext(code, "not now", "Wait");
+
+    Received answer = client.call(310, first, new byte[1]);
+
+    assertThat(answer.code()).isEqualTo(14);
+    assertThat(answer.command().extFields().get("stored")).isEqualTo(stored);
+  }
+
   @Test
   void laterRefusalAndInternalErrorLeaveTheConnectionUsable() throws IOException {
     assertThat(client.call(310, send("async-failure", ""), new byte[1]).code()).isEqualTo(14);

@@ -4,13 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.light.internal.Call;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.ListenerErrorHandler;
+import io.escrowmq.spring.ListenerInterceptor;
+import io.escrowmq.spring.ReceiveInterceptor;
 import io.escrowmq.test.EscrowServer;
 import io.escrowmq.test.EscrowTest;
 import io.escrowmq.test.TestClock;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,10 +30,12 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Payload;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.util.ClassUtils;
 
 /** What is promised for Spring Boot 4, here for one of 3.5 and tested as its developer does it. */
 @EscrowTest
@@ -45,6 +55,7 @@ final class BakeryTest {
 
     private final EscrowTemplate messages;
     private final JdbcTemplate sql;
+    private final Queue<String> heard = new ConcurrentLinkedQueue<>();
     private final AtomicInteger deliveries = new AtomicInteger();
 
     Bakery(EscrowTemplate messages, JdbcTemplate sql) {
@@ -63,11 +74,45 @@ final class BakeryTest {
 
     /** Fails at first, after it has had effects. */
     @EscrowListener(topic = "cakes", group = "guests")
-    public void eat(@Payload Cake cake, @Header("KEYS") String key) {
+    public void eat(@Payload Cake cake, @Header("KEYS") String key, IncomingMessage message) {
+      heard.add("attempt " + message.attempt());
       sql.update("insert into eaten values (?, ?)", key, cake.day());
       if (deliveries.incrementAndGet() == 1) {
         throw new IllegalStateException("the first delivery fails");
       }
+    }
+
+    /** Both kinds work without the official client, as long as nobody looks at its messages. */
+    @Bean
+    ListenerInterceptor counting() {
+      return new ListenerInterceptor() {
+        @Override
+        @SuppressWarnings("rawtypes")
+        public Object around(String group, List messages, Call call) throws Exception {
+          heard.add(messages.size() + " for " + group);
+          return call.proceed();
+        }
+      };
+    }
+
+    @Bean
+    ReceiveInterceptor naming() {
+      return (group, messages, listener) -> {
+        heard.add(messages.get(0).keys().get(0));
+        return listener.call();
+      };
+    }
+
+    @Bean
+    ListenerErrorHandler noting() {
+      return failed -> {
+        heard.add(failed.usual().name());
+        return failed.usual();
+      };
+    }
+
+    public Queue<String> heard() {
+      return heard;
     }
 
     public int deliveries() {
@@ -90,6 +135,10 @@ final class BakeryTest {
               .equals(sql.queryForList("select cake from baked", String.class));
         });
     assertThat(bakery.deliveries()).isEqualTo(2);
+    assertThat(bakery.heard())
+        .containsOnly("1 for guests", "stollen", "attempt 1", "RETRY", "attempt 2");
+    assertThat(ClassUtils.isPresent("org.apache.rocketmq.common.message.MessageExt", null))
+        .isFalse();
     assertThat(escrowmqHealthIndicator.health().getStatus()).isEqualTo(Status.UP);
   }
 

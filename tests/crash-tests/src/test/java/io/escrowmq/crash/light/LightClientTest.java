@@ -16,9 +16,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.awaitility.Awaitility;
@@ -107,6 +116,106 @@ final class LightClientTest extends LightContract {
 
     assertThat(next().text()).isEqualTo("poison");
     assertThat(attempts).hasValue(17);
+  }
+
+  @Test
+  void inOrderAQueueChangesHandsBetweenBothClientsWithoutLossOrDisorder() throws Exception {
+    server.ask("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":4}");
+    Map<String, List<Integer>> byKey = new ConcurrentHashMap<>();
+    Set<String> lately = ConcurrentHashMap.newKeySet();
+    BiConsumer<String, String> note =
+        (who, text) -> {
+          byKey
+              .computeIfAbsent(text.substring(0, 1), _ -> new CopyOnWriteArrayList<>())
+              .add(Integer.parseInt(text.substring(1)));
+          lately.add(who);
+        };
+    AtomicInteger sent = new AtomicInteger();
+    Consumer<Set<String>> sendUntilHeardBy =
+        members ->
+            Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> {
+                  lately.clear();
+                  int number = sent.getAndIncrement();
+                  sendAll(
+                      numbers(4).stream()
+                          .map(key -> Outgoing.to(topic, key + number).orderedBy(key)));
+                  Awaitility.await()
+                      .atMost(PATIENCE)
+                      .until(() ->
+                          byKey.values().stream().filter(it -> it.contains(number)).count() == 4);
+                  return lately.equals(members);
+                });
+    DefaultMQPushConsumer official = new DefaultMQPushConsumer("g-" + topic);
+    official.setNamesrvAddr(nameServer());
+    official.setInstanceName(topic);
+    official.subscribe(topic, "*");
+    official.registerMessageListener(
+        (MessageListenerOrderly)
+            (all, _) -> {
+              all.forEach(one -> note.accept("official", new String(one.getBody(), UTF_8)));
+              return ConsumeOrderlyStatus.SUCCESS;
+            });
+
+    Subscription light =
+        client.listen(listening.byQueue().ordered(), it -> note.accept("light", it.text()));
+    sendUntilHeardBy.accept(Set.of("light"));
+    official.start();
+    try {
+      sendUntilHeardBy.accept(Set.of("light", "official"));
+      light.close();
+      sendUntilHeardBy.accept(Set.of("official"));
+    } finally {
+      Thread.ofVirtual().start(official::shutdown);
+    }
+
+    assertThat(byKey.values()).containsOnly(IntStream.range(0, sent.get()).boxed().toList());
+  }
+
+  @Test
+  void anOperatorMovesAGroupPastTheMessageThatHoldsItUp() throws Exception {
+    client.send(Outgoing.to(topic, "poison").orderedBy("one"));
+    client.listen(
+        listening.byQueue().ordered().retryAfter(Duration.ofHours(1)),
+        message -> {
+          inbox.add(message);
+          assertThat(message.text()).isNotEqualTo("poison");
+        });
+    assertThat(next().text()).isEqualTo("poison");
+
+    server.ask(
+        "POST",
+        "/api/v1/groups/g-" + topic + "/offset-resets",
+        "{\"topic\":\"" + topic + "\",\"to\":\"LATEST\"}");
+    client.send(Outgoing.to(topic, "next").orderedBy("one"));
+
+    assertThat(next().text()).isEqualTo("next");
+  }
+
+  @Test
+  void byQueueAMessageThatIsNotFinishedKeepsTheOffsetBeforeIt() throws Exception {
+    sendAll(numbers(20).stream().map(number -> Outgoing.to(topic, number).orderedBy("one")));
+    Subscription first =
+        client.listen(
+            listening.byQueue(),
+            message -> {
+              inbox.add(message);
+              if (message.text().equals("7")) {
+                new CountDownLatch(1).await();
+              }
+            });
+    assertThat(next(20)).containsExactlyInAnyOrderElementsOf(numbers(20));
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":13"));
+    Thread.currentThread().interrupt(); // it does not wait for the listener then
+    first.close();
+    assertThat(Thread.interrupted()).isTrue();
+
+    client.listen(listening.byQueue().ordered(), inbox::add);
+
+    assertThat(next(13)).isEqualTo(numbers(20).subList(7, 20));
   }
 
   @Test

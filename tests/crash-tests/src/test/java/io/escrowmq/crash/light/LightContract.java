@@ -2,6 +2,7 @@ package io.escrowmq.crash.light;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
@@ -9,6 +10,7 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Sent;
 import io.escrowmq.light.Subscription;
+import io.escrowmq.light.Verdict;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -149,6 +153,96 @@ abstract class LightContract {
     assertThat(next().text()).isEqualTo("other");
     mended.set(true);
     assertThat(next(30)).isEqualTo(numbers(50).subList(20, 50));
+  }
+
+  /** "Aa" and "BB" have the same hash, which is all that brokers compare. */
+  @Test
+  void aTagThatOnlyLooksAlikeIsLeftOut() throws Exception {
+    sendAll(Stream.of("BB", "Aa").map(tag -> Outgoing.to(topic, tag).tag(tag).orderedBy("one")));
+
+    client.listen(listening.tags("Aa").ordered(), inbox::add);
+    client.listen(
+        Listening.to(topic, "queues-" + topic).tags("Aa").ordered().byQueue(), inbox::add);
+
+    assertThat(next(2)).containsOnly("Aa");
+  }
+
+  @Test
+  void byQueueTheNextSubscriptionGoesOnWhereTheLastOneEnded() throws Exception {
+    sendAll(numbers(600).stream().map(number -> Outgoing.to(topic, number)));
+    client.send(Outgoing.to(topic + "-too", "600"));
+    Listening both = listening.and(topic + "-too").byQueue();
+    Subscription first = client.listen(both, 1_000, inbox::addAll);
+    assertThat(next(601)).containsExactlyInAnyOrderElementsOf(numbers(601));
+    assertThatThrownBy(() -> client.listen(both, inbox::add)).hasMessageContaining("already");
+    first.close();
+
+    client.listen(both.ordered(), inbox::add);
+    sendAll(numbers(8).stream().map(key -> Outgoing.to(topic, "new").orderedBy(key)));
+
+    assertThat(next(8)).containsOnly("new");
+  }
+
+  @Test
+  void byQueueAFailureComesAgainUntilItsAttemptsEndOrAHandlerDecides() throws Exception {
+    sendAll(Stream.of("stubborn", "hopeless", "harmless").map(text -> Outgoing.to(topic, text)));
+    Map<String, Verdict> verdicts =
+        Map.of(
+            "stubborn",
+            Verdict.retry(),
+            "hopeless",
+            Verdict.deadLetter(),
+            "harmless",
+            Verdict.done());
+    Queue<String> attempts = new ConcurrentLinkedQueue<>();
+
+    client.listen(
+        listening
+            .byQueue()
+            .attempts(2)
+            .retryAfter(MOMENT)
+            .onFailure((message, _) -> verdicts.get(message.text())),
+        message -> {
+          attempts.add(message.topic() + " " + message.text() + message.attempt());
+          throw new IOException("never");
+        });
+    client.listen(Listening.to("%DLQ%g-" + topic, "mourners-" + topic).byQueue(), inbox::add);
+
+    assertThat(next(2)).containsExactly("hopeless", "stubborn");
+    assertThat(attempts)
+        .containsExactlyInAnyOrder(
+            topic + " stubborn1", topic + " stubborn2", topic + " hopeless1", topic + " harmless1");
+  }
+
+  @Test
+  void inOrderTheLastAttemptMakesADeadLetterThatCountsThemAllAndTheQueueGoesOn() throws Exception {
+    sendAll(Stream.of("poison", "next").map(text -> Outgoing.to(topic, text).orderedBy("one")));
+    client.listen(
+        listening.byQueue().ordered().attempts(3).retryAfter(MOMENT),
+        message -> {
+          assertThat(message.text()).isNotEqualTo("poison");
+          inbox.add(message);
+        });
+    assertThat(next().text()).isEqualTo("next");
+
+    client.listen(Listening.to("%DLQ%g-" + topic, "mourners-" + topic).byQueue(), inbox::add);
+
+    Received letter = next();
+    assertThat(letter.text() + letter.attempt()).isEqualTo("poison4");
+    assertThat(letter.property("RETRY_TOPIC")).contains(topic);
+  }
+
+  @Test
+  void aBroadcastBringsEachClientWhatIsSentWhileItListens() throws Exception {
+    client.send(Outgoing.to(topic, "before"));
+    try (EscrowClient other = EscrowClient.at(nameServer()).start()) {
+      for (EscrowClient one : List.of(client, other)) {
+        assertThat(one.listen(listening.broadcast(), inbox::add).awaitStart(PATIENCE)).isTrue();
+      }
+      client.send(Outgoing.to(topic, "news"));
+
+      assertThat(next(2)).containsOnly("news");
+    }
   }
 
   @Test

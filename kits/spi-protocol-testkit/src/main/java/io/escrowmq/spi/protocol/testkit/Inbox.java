@@ -42,8 +42,10 @@ final class Inbox implements Consumer<PlainMessage> {
 
   /** Waits for the message with this body. */
   Arrival next(ByteBuffer body) {
-    return Patience.await(owner + " receives " + Samples.title(body))
-        .until(() -> find(body), Optional::isPresent)
+    return find(body)
+        .or(() ->
+            Patience.await(owner + " receives " + Samples.title(body))
+                .until(() -> find(body), Optional::isPresent))
         .orElseThrow();
   }
 }

@@ -15,6 +15,7 @@ final class Patience {
   static ConditionFactory await(String what) {
     return Awaitility.await(what)
         .atMost(LIMIT)
+        .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(10))
         .dontCatchUncaughtExceptions();
   }

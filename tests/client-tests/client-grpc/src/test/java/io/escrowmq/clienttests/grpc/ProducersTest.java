@@ -1,10 +1,13 @@
 package io.escrowmq.clienttests.grpc;
 
+import java.util.ArrayList;
+import java.util.List;
 import static io.escrowmq.clienttests.grpc.GrpcClients.body;
 import static io.escrowmq.clienttests.grpc.GrpcClients.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.apache.rocketmq.client.java.impl.producer.SendReceiptImpl;
 import io.escrowmq.clienttests.grpc.GrpcClients.Inbox;
 import java.time.Duration;
 import java.util.Set;
@@ -45,6 +48,19 @@ final class ProducersTest {
     assertThat(got.getKeys()).containsExactly("k1", "k2");
     assertThat(got.getProperties()).containsExactly(java.util.Map.entry("p", "v"));
     assertThat(got.getDeliveryAttempt()).isOne();
+  }
+
+  @Test
+  void aMessageWithAnIdempotencyKeyIsStoredOnce() throws Exception {
+    Producer producer = clients.producer("keyed");
+    List<Long> offsets = new ArrayList<>();
+
+    for (String key : List.of("a", "a", "b")) {
+      SendReceipt sent = producer.send(message("keyed", key).setMessageGroup("one").addProperty("EMQ_IDEMPOTENCY_KEY", key).build());
+      offsets.add(((SendReceiptImpl) sent).getOffset());
+    }
+
+    assertThat(offsets).containsExactly(0L, 0L, 1L);
   }
 
   @Test
