@@ -53,6 +53,7 @@ record ListenerFactory(
             subscription.manner().batch() > 1
                 ? Optional.of(PayloadList.of(one.method(), template))
                 : Optional.empty());
+    ListenerBeans around = new ListenerBeans(beans);
     return new ListenerContainer(
         client,
         new Deliveries(
@@ -62,8 +63,10 @@ record ListenerFactory(
             new Deliveries.Surroundings(
                 observations,
                 template,
-                beans.getBeanProvider(ReceiveInterceptor.class).orderedStream().toList(),
-                errorHandler(one))));
+                around.interceptors(),
+                around.errorHandler(
+                    resolved(one.listener().map(EscrowListener::errorHandler).orElse("")),
+                    one.method()))));
   }
 
   /** Its message would be done before its work is, and the transaction over. */
@@ -75,23 +78,6 @@ record ListenerFactory(
           method + " returns a " + type.getSimpleName() + ", and nobody waits for its work",
           "Do the work before the method returns, for example with block() or join().");
     }
-  }
-
-  private ReceiveErrorHandler errorHandler(Found one) {
-    String name = resolved(one.listener().map(EscrowListener::errorHandler).orElse(""));
-    if (!name.isEmpty()) {
-      return beans.getBean(name, ReceiveErrorHandler.class);
-    }
-    ObjectProvider<ReceiveErrorHandler> all = beans.getBeanProvider(ReceiveErrorHandler.class);
-    ReceiveErrorHandler only = all.getIfUnique();
-    if (only == null && all.stream().findAny().isPresent()) {
-      throw new SetupException(
-          "There are several beans ReceiveErrorHandler or ListenerErrorHandler, and "
-              + one.method()
-              + " names none",
-          "Name one of them as its errorHandler, or mark one as @Primary.");
-    }
-    return only == null ? ReceiveError::usual : only;
   }
 
   private String resolved(String text) {

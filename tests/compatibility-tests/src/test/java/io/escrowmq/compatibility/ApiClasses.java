@@ -1,6 +1,5 @@
 package io.escrowmq.compatibility;
 
-import java.util.regex.Pattern;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -60,7 +60,12 @@ final class ApiClasses {
     Path classes = module.resolve(Path.of("target", "classes"));
     List<Path> files;
     try (Stream<Path> all = Files.walk(classes)) {
-      files = all.filter(file -> file.toString().endsWith(".class") && !INTERNAL.matcher(classes.relativize(file).toString()).matches()).sorted().toList();
+      files =
+          all.filter(file ->
+                  file.toString().endsWith(".class")
+                      && !INTERNAL.matcher(classes.relativize(file).toString()).matches())
+              .sorted()
+              .toList();
     } catch (IOException e) {
       throw new UncheckedIOException("build " + module + " first", e);
     }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,7 +57,8 @@ final class ApiTest {
     Collection<String> broken = new TreeSet<>();
     Stream<JApiCompatibility> members =
         Stream.of(type.getMethods(), type.getConstructors(), type.getFields())
-            .flatMap(Collection::stream);
+            .<JApiCompatibility>flatMap(Collection::stream)
+            .filter(ApiTest::wasVisible);
     Stream.concat(Stream.of(type), members)
         .forEach(member ->
             member.getCompatibilityChanges().stream()
@@ -71,6 +73,15 @@ final class ApiTest {
                     broken.add(
                         type.getFullyQualifiedName() + name(member) + ": " + change.getType())));
     return broken;
+  }
+
+  /** The library also reports constructors that only their package could call. */
+  private static boolean wasVisible(JApiCompatibility member) {
+    return !(member instanceof JApiBehavior behavior)
+        || !behavior
+            .getAccessModifier()
+            .getOldModifier()
+            .equals(Optional.of(AccessModifier.PACKAGE_PROTECTED));
   }
 
   /** Baselines have nothing private: a class of which nobody could make one has no constructor. */

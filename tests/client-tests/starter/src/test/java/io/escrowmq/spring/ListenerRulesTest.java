@@ -144,7 +144,9 @@ class ListenerRulesTest {
           return call.proceed();
         };
 
-    assertThat(opening.intercept("g", List.of(message), () -> message.withHeaders().getPayload()))
+    assertThat(
+            ListenerBeans.adapted(opening)
+                .intercept("g", List.of(message), () -> message.withHeaders().getPayload()))
         .isEqualTo("k2".getBytes(UTF_8));
   }
 

@@ -1,15 +1,14 @@
 package io.escrowmq.clienttests.grpc;
 
-import java.util.ArrayList;
-import java.util.List;
 import static io.escrowmq.clienttests.grpc.GrpcClients.body;
 import static io.escrowmq.clienttests.grpc.GrpcClients.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.apache.rocketmq.client.java.impl.producer.SendReceiptImpl;
 import io.escrowmq.clienttests.grpc.GrpcClients.Inbox;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.client.apis.ClientException;
@@ -18,6 +17,7 @@ import org.apache.rocketmq.client.apis.producer.Producer;
 import org.apache.rocketmq.client.apis.producer.SendReceipt;
 import org.apache.rocketmq.client.apis.producer.Transaction;
 import org.apache.rocketmq.client.apis.producer.TransactionResolution;
+import org.apache.rocketmq.client.java.impl.producer.SendReceiptImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -56,7 +56,12 @@ final class ProducersTest {
     List<Long> offsets = new ArrayList<>();
 
     for (String key : List.of("a", "a", "b")) {
-      SendReceipt sent = producer.send(message("keyed", key).setMessageGroup("one").addProperty("EMQ_IDEMPOTENCY_KEY", key).build());
+      SendReceipt sent =
+          producer.send(
+              message("keyed", key)
+                  .setMessageGroup("one")
+                  .addProperty("EMQ_IDEMPOTENCY_KEY", key)
+                  .build());
       offsets.add(((SendReceiptImpl) sent).getOffset());
     }
 

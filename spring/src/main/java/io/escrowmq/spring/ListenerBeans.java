@@ -1,0 +1,91 @@
+package io.escrowmq.spring;
+
+import java.lang.reflect.Method;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+
+/**
+ * The interceptors and error handlers of an application. Those that are written for the official
+ * client's messages work without that client, as long as they do not look at one.
+ */
+record ListenerBeans(BeanFactory beans) {
+
+  /** The first one is outside. */
+  List<ReceiveInterceptor> interceptors() {
+    return Stream.concat(
+            beans
+                .getBeanProvider(ListenerInterceptor.class)
+                .orderedStream()
+                .map(ListenerBeans::adapted),
+            beans.getBeanProvider(ReceiveInterceptor.class).orderedStream())
+        .toList();
+  }
+
+  /**
+   * That of a listener.
+   *
+   * @param name of its bean; empty for the only one, if any
+   */
+  ReceiveErrorHandler errorHandler(String name, Method listener) {
+    if (!name.isEmpty()) {
+      return beans.getBean(name) instanceof ListenerErrorHandler official
+          ? adapted(official)
+          : beans.getBean(name, ReceiveErrorHandler.class);
+    }
+    ObjectProvider<ReceiveErrorHandler> own = beans.getBeanProvider(ReceiveErrorHandler.class);
+    ObjectProvider<ListenerErrorHandler> official =
+        beans.getBeanProvider(ListenerErrorHandler.class);
+    List<ReceiveErrorHandler> chosen = new ArrayList<>();
+    own.ifUnique(chosen::add);
+    official.ifUnique(it -> chosen.add(adapted(it)));
+    long kinds = Stream.of(own, official).filter(it -> it.stream().findAny().isPresent()).count();
+    if (kinds > 1 || chosen.size() < kinds) {
+      throw new SetupException(
+          "There are several beans ReceiveErrorHandler or ListenerErrorHandler, and "
+              + listener
+              + " names none",
+          "Name one of them as its errorHandler; or have all of one type, and mark one as @Primary.");
+    }
+    return chosen.isEmpty() ? ReceiveError::usual : chosen.get(0);
+  }
+
+  static ReceiveInterceptor adapted(ListenerInterceptor official) {
+    return (group, messages, listener) ->
+        official.around(group, new WhenLookedAt(messages), listener::call);
+  }
+
+  @SuppressWarnings("NullAway") // without its class, no code can look at the message
+  private static ReceiveErrorHandler adapted(ListenerErrorHandler official) {
+    return error ->
+        official.failed(
+            new FailedDelivery(
+                error.group(),
+                OfficialClient.IS_THERE ? error.message().official().message() : null,
+                error.attempt(),
+                error.failure(),
+                error.usual()));
+  }
+
+  private static final class WhenLookedAt extends AbstractList<MessageExt> {
+    private final List<IncomingMessage> messages;
+
+    WhenLookedAt(List<IncomingMessage> messages) {
+      this.messages = messages;
+    }
+
+    @Override
+    public MessageExt get(int index) {
+      return messages.get(index).official().message();
+    }
+
+    @Override
+    public int size() {
+      return messages.size();
+    }
+  }
+}
