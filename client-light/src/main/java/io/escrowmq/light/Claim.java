@@ -9,6 +9,7 @@ import io.escrowmq.light.internal.Request;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ final class Claim {
   private volatile @Nullable Connection lockedOver;
 
   private volatile long committed = Group.NO_OFFSET;
+  private boolean givenUp;
   private long committedNanos = System.nanoTime();
   private volatile CompletableFuture<?> commit = Futures.DONE;
   private volatile CompletableFuture<?> renewal = Futures.DONE;
@@ -88,7 +90,6 @@ final class Claim {
   CompletableFuture<Long> take(Place place) {
     if (!isBroadcast()) {
       CompletableFuture<Boolean> locked = locks() ? lock() : Futures.DONE;
-      renewal = locked;
       return locked.thenCompose(mine ->
           mine
               ? offset(group.about(Codes.COMMITTED_OFFSET, queue))
@@ -118,7 +119,20 @@ final class Claim {
         });
   }
 
+  /** Never behind the last words. */
   private CompletableFuture<Boolean> lock() {
+    CompletableFuture<Boolean> locked = new CompletableFuture<>();
+    synchronized (this) {
+      if (givenUp) {
+        return CompletableFuture.completedFuture(false);
+      }
+      renewal = locked;
+    }
+    Futures.then(askForLock(), (mine, failure) -> Futures.complete(locked, mine, failure));
+    return locked;
+  }
+
+  private CompletableFuture<Boolean> askForLock() {
     long askedNanos = System.nanoTime();
     Connection over = broker.ready();
     return session
@@ -143,7 +157,7 @@ final class Claim {
         && now != null
         && renewal.isDone()
         && (nowNanos - lockedNanos >= RENEWAL_NANOS || !now.equals(lockedOver))) {
-      renewal = lock();
+      Future<?> unused = lock();
     }
   }
 
@@ -172,6 +186,9 @@ final class Claim {
    * @param quiet false if a listener still has a message: then the lock stays until it runs out
    */
   CompletableFuture<?> giveUp(long offset, boolean quiet) {
+    synchronized (this) {
+      givenUp = true;
+    }
     CompletableFuture<?> said = Futures.allEnded(List.of(commit, renewal));
     if (!isBroadcast() && offset != Group.NO_OFFSET) {
       said =

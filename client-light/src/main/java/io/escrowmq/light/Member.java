@@ -98,9 +98,12 @@ final class Member {
     }
   }
 
-  /** Brokers know both by one id, so the last words of the former one have to come first. */
+  /**
+   * Brokers know both by one id, so the last words of the former one have to come first. A
+   * broadcast does not depend on being known.
+   */
   private Member follow(Member former) {
-    earlier = former.gone;
+    earlier = group.manner() == Group.Manner.BROADCAST ? Futures.DONE : former.gone;
     return this;
   }
 

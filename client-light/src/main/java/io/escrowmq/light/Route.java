@@ -162,6 +162,14 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
     return shareOf(key).broker();
   }
 
+  /** The same, unless that broker no longer takes the topic's messages. */
+  Link senderOf(String key) {
+    Link usual = brokerOf(key);
+    return senders.contains(usual)
+        ? usual
+        : senders.get(Math.floorMod(key.hashCode(), senders.size()));
+  }
+
   private Share shareOf(String key) {
     List<Share> all = shares.stream().filter(it -> it.writeQueues() > 0).toList();
     return all.get(Math.floorMod(key.hashCode(), all.size()));

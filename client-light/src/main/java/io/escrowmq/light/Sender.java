@@ -17,6 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Sends messages outside of transactions, with bounded memory and in order. Thread-safe. */
@@ -69,6 +70,12 @@ final class Sender {
     return whenThereIsRoom(new Send(message, deadlineNanos, Thread.currentThread()), Futures.DONE);
   }
 
+  /** The same, in no order with others that are unanswered. */
+  CompletableFuture<Sent> sendAlone(Outgoing message) {
+    return whenThereIsRoom(
+        new Send(message, null, transport.deadline(), Thread.currentThread()), Futures.DONE);
+  }
+
   /** Waits for room for each. None overtakes an earlier one, however soon that fails. */
   List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
     List<CompletableFuture<Sent>> all = new ArrayList<>();
@@ -107,7 +114,14 @@ final class Sender {
 
   /** The same, but it waits for room. */
   CompletableFuture<Sent> sendPaced(Outgoing message) {
-    return told(whenThereIsRoom(new Send(message, transport.deadline(), null), Futures.DONE));
+    long deadline = transport.deadline();
+    while (callbacks.getQueue().size() >= UNITS) {
+      if (deadline - System.nanoTime() <= 0 || Thread.currentThread().isInterrupted()) {
+        return busy(message);
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+    }
+    return told(whenThereIsRoom(new Send(message, deadline, null), Futures.DONE));
   }
 
   /** The same outcome, on a thread that the application may hold up. */
@@ -173,11 +187,19 @@ final class Sender {
     private String broker = "";
 
     Send(Outgoing message, long deadlineNanos, @Nullable Thread writer) {
+      this(message, Sequence.of(message), deadlineNanos, writer);
+    }
+
+    Send(
+        Outgoing message,
+        @Nullable Sequence sequence,
+        long deadlineNanos,
+        @Nullable Thread writer) {
       this.message = message;
       this.id = message.id(session.ids());
       this.deadlineNanos = deadlineNanos;
       this.writer = writer;
-      this.sequence = Sequence.of(message);
+      this.sequence = sequence;
     }
 
     /**

@@ -93,9 +93,13 @@ public final class Transaction {
       // One message is quickest on this thread; several travel together if a writer has them all.
       answers.add(of.ask(place.broker(), request, what, deadline, messages.size() == 1));
     }
-    for (CompletableFuture<Frame> answer : answers) {
-      id = Futures.await(answer, () -> what).field("transactionId");
-    }
+    // All of them first: if one is refused, a rollback still has to find the others.
+    Futures.await(Futures.allEnded(answers), () -> what);
+    answers.stream()
+        .filter(it -> !it.isCompletedExceptionally())
+        .findFirst()
+        .ifPresent(held -> id = held.join().field("transactionId"));
+    answers.forEach(answer -> Futures.await(answer, () -> what));
   }
 
   /** The same key comes to the same broker after a crash, and finds its transaction. */
@@ -106,11 +110,13 @@ public final class Transaction {
     Link holder =
         broker != null
             ? broker
-            : ordered.map(Route.Place::broker).orElseGet(() -> route.brokerOf(key));
+            : ordered.map(Route.Place::broker).orElseGet(() -> route.senderOf(key));
     broker = holder;
     Route.Place place = ordered.orElse(new Route.Place(holder, Request.ANY_QUEUE));
-    boolean createsIt = !route.exists() && ordered.isEmpty();
-    if (!place.broker().equals(holder) || !(createsIt || route.senders().contains(holder))) {
+    if (!route.exists()) { // this message creates its topic
+      return place.broker().equals(holder) ? place : new Route.Place(holder, Request.ANY_QUEUE);
+    }
+    if (!place.broker().equals(holder) || !route.senders().contains(holder)) {
       throw new ClientException(
           ClientException.Kind.REFUSED,
           ("%s belongs to another broker than %s, which holds transaction %s. Give the topic queues"

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
@@ -124,6 +125,20 @@ public final class Wire {
             session, client.sender(), message, EscrowClient.positive("the patience", patience));
   }
 
+  /**
+   * As {@link EscrowClient#send}, but it neither waits for others with its ordering key, nor fails
+   * with them.
+   */
+  public Sent sendAlone(Outgoing message) {
+    client.requireUsable();
+    return Futures.await(client.sender().sendAlone(message), () -> "sending " + message);
+  }
+
+  /** True while no name server takes a connection. */
+  public boolean isCutOff() {
+    return session.routes().outage().isPresent();
+  }
+
   /** As {@link EscrowClient#sendAsync}, but it waits while too many messages are unanswered. */
   public CompletableFuture<Sent> sendPaced(Outgoing message) {
     client.requireUsable();
@@ -191,6 +206,20 @@ public final class Wire {
         .routes()
         .forSending(topic, session.transport().deadline())
         .thenApply(route -> route.writeQueues(topic));
+  }
+
+  /** Any queue that takes a topic's messages, on a broker that answers if there is one. */
+  public CompletableFuture<QueueName> anyQueue(String topic) {
+    return session
+        .routes()
+        .forSending(topic, session.transport().deadline())
+        .thenApply(route -> {
+          String broker =
+              Link.choose(route.senders(), ThreadLocalRandom.current().nextInt()).name();
+          List<QueueName> its =
+              route.writeQueues(topic).stream().filter(it -> it.broker().equals(broker)).toList();
+          return its.get(ThreadLocalRandom.current().nextInt(its.size()));
+        });
   }
 
   /** The names of the brokers that have a topic, as a name server says now. */

@@ -3,6 +3,7 @@ package io.escrowmq.light;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.DelayLevels;
 import io.escrowmq.light.internal.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -193,6 +194,35 @@ final class ReceivingTest {
     again.answer(Codes.POLLING_TIMEOUT);
     server.next(Codes.NOTIFICATION);
     assertThat(subscription.trouble()).isEmpty();
+  }
+
+  /** Answers what a broadcast asks of queue 0 until it pulls, and leaves queue 1 waiting. */
+  private ScriptedServer.Asked nextPull() throws InterruptedException {
+    while (true) {
+      ScriptedServer.Asked asked = server.next();
+      if (asked.frame().code() == Codes.MAX_OFFSET) {
+        asked.answer(Codes.SUCCESS, "offset", "5");
+      } else if (asked.field("queueId").equals("0")) {
+        return asked;
+      }
+    }
+  }
+
+  @Test
+  void aQueueThatGetsShorterIsReadAgainFromItsFirstUnfinishedMessage() throws Exception {
+    client.listen(ORDERS.concurrency(4).broadcast(), this::work);
+    nextPull().answer(Codes.SUCCESS, ScriptedServer.message(5, "open"), "nextBeginOffset", "9");
+    assertThat(begun.take()).isEqualTo("open");
+
+    nextPull().answer(Codes.OFFSET_MOVED, "nextBeginOffset", "7");
+
+    assertThat(nextPull().field("queueOffset")).isEqualTo("5");
+  }
+
+  @Test
+  void aPauseIsToldByItsNumberIfItHasOne() {
+    assertThat(Stream.of(1, 1_000, 2_500, 60_000).map(ms -> DelayLevels.of(Duration.ofMillis(ms))))
+        .containsExactly(1, 1, 2_500, 5);
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -363,6 +364,25 @@ final class SendingTest {
       assertThat(commit.field("messages")).isEqualTo("0-2");
       assertThat(failureOf(done).kind()).isEqualTo(ClientException.Kind.CONFLICT);
     }
+  }
+
+  @Test
+  void aRollbackFindsTheMessagesThatCameBehindARefusedOne() throws Exception {
+    Transaction transaction = client.transactions("shop", key -> Outcome.UNKNOWN).begin("t-1");
+    CompletableFuture<Void> added =
+        CompletableFuture.runAsync(() -> transaction.sendAll(List.of(ORDER, ORDER)));
+    server.next().answer(Codes.MESSAGE_ILLEGAL);
+    server.next().answer(Codes.SUCCESS, "transactionId", "x");
+    assertThat(failureOf(added).kind()).isEqualTo(ClientException.Kind.REFUSED);
+
+    Future<?> told = transaction.rollbackAsync();
+
+    ScriptedServer.Asked rollback = server.next(Codes.DECIDE_TRANSACTION);
+    rollback.answer(Codes.SUCCESS);
+    told.get();
+    assertThat(rollback.frame().fields())
+        .containsEntry("transactionId", "x")
+        .containsEntry("decision", "ROLLBACK");
   }
 
   @Test

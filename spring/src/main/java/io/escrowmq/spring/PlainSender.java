@@ -12,7 +12,7 @@ record PlainSender(SharedClient client) {
 
   SendReceipt send(MessageDraft draft) {
     try {
-      return SendReceipt.of(draft, client.get().send(draft.outgoing()));
+      return SendReceipt.of(draft, client.wire().sendAlone(draft.outgoing()));
     } catch (ClientException | IllegalArgumentException | IllegalStateException e) {
       throw failed(draft, e);
     }
@@ -38,7 +38,7 @@ record PlainSender(SharedClient client) {
 
   /**
    * Sends messages of a transaction that has ended, so that nothing else can fail with them. While
-   * no server answers, only the first one waits for it.
+   * no server takes a connection, only the first one waits for it.
    *
    * @param lost hears of each that is not known to be stored
    */
@@ -53,8 +53,7 @@ record PlainSender(SharedClient client) {
         send(draft);
       } catch (SendFailedException e) {
         lost.accept(draft, e);
-        if (e.getCause() instanceof ClientException why
-            && why.kind() == ClientException.Kind.UNAVAILABLE) {
+        if (e.getCause() instanceof ClientException why && client.wire().isCutOff()) {
           outage = why;
         }
       }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 
 /** Requests to the servers of an access point, through the light client. Thread-safe. */
 public final class Connection implements AutoCloseable {
@@ -22,6 +23,7 @@ public final class Connection implements AutoCloseable {
   private final EscrowClient client;
   private final Wire wire;
   private final DriverSettings settings;
+  private final Semaphore closed = new Semaphore(0);
 
   private Connection(EscrowClient client, DriverSettings settings) {
     this.client = client;
@@ -56,6 +58,11 @@ public final class Connection implements AutoCloseable {
     try {
       // Any topic does: what counts is that there is an answer.
       connection.brokers(Codes.TEMPLATE_TOPIC);
+      // The client's threads do not keep a program alive, and one that only answers checks has
+      // none.
+      Thread alive = new Thread(connection.closed::acquireUninterruptibly, "openmessaging-running");
+      alive.setDaemon(false);
+      alive.start();
       return connection;
     } catch (DriverException e) {
       connection.close();
@@ -164,5 +171,6 @@ public final class Connection implements AutoCloseable {
   @Override
   public void close() {
     client.close();
+    closed.release();
   }
 }

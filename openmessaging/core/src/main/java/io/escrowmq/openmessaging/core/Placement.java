@@ -1,6 +1,5 @@
 package io.escrowmq.openmessaging.core;
 
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,16 +27,13 @@ public record Placement(int partition, @Nullable String orderingKey) {
     return partition < 0 && orderingKey == null;
   }
 
-  /** The number of one among so many. */
+  /** The number of one among so many, unless {@link #isFree}. */
   int among(int partitions) {
     if (partition >= partitions) {
       throw new DriverException(
           Problem.BAD_MESSAGE,
           "the message wants partition %s, and the queue has %s, counted from 0"
               .formatted(partition, partitions));
-    }
-    if (isFree()) {
-      return ThreadLocalRandom.current().nextInt(partitions);
     }
     return partition >= 0
         ? partition

@@ -106,7 +106,7 @@ public final class Sender implements AutoCloseable {
    */
   public String send(Draft message, Placement placement) {
     return Faults.translated(
-        unstored(message), () -> connection.client().send(message.outgoing(placement)).id());
+        unstored(message), () -> wire.sendAlone(message.outgoing(placement)).id());
   }
 
   /**
@@ -189,7 +189,9 @@ public final class Sender implements AutoCloseable {
   }
 
   private CompletableFuture<QueueName> queueOf(Draft message, Placement placement) {
-    return wire.writeQueues(message.topic()).thenApply(all -> all.get(placement.among(all.size())));
+    return placement.isFree()
+        ? wire.anyQueue(message.topic())
+        : wire.writeQueues(message.topic()).thenApply(all -> all.get(placement.among(all.size())));
   }
 
   private Request request(QueueName queue, int systemFlag) {

@@ -208,13 +208,13 @@ final class RequestsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"STORE_FULL, false", "NOT_SERVING, false", "STORE_FAILED,"})
-  void aFirstTryHearsWhenItSurelyWasNotStored(ErrorCode code, String stored) throws IOException {
-    Map<String, String> first = send("T", "");
-    first.put("repeated", "false");
-    broker.failNext(code, "not now", "Wait");
+  @CsvSource({"false, false", "'',"})
+  void onlyAFirstTryHearsThatItSurelyWasNotStored(String repeated, String stored)
+      throws IOException {
+    Map<String, String> fields = send("async-failure", "");
+    fields.put("repeated", repeated);
 
-    Received answer = client.call(310, first, new byte[1]);
+    Received answer = client.call(310, fields, new byte[1]);
 
     assertThat(answer.code()).isEqualTo(14);
     assertThat(answer.command().extFields().get("stored")).isEqualTo(stored);
