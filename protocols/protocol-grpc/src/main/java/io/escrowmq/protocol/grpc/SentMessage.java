@@ -74,7 +74,9 @@ final class SentMessage {
     message
         .getUserPropertiesMap()
         .forEach((name, value) -> {
-          if (name.isBlank() || PropertyNames.isReserved(name) || hasControl(name)) {
+          boolean taken =
+              PropertyNames.isReserved(name) && !name.equals(PropertyNames.IDEMPOTENCY_KEY);
+          if (name.isBlank() || taken || hasControl(name)) {
             throw new CallException(
                 Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
                 "a property cannot have the name '"

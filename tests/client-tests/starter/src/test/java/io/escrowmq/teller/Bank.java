@@ -50,6 +50,7 @@ final class Bank {
             "escrowmq.client.create-tables", "always",
             "spring.application.name", application,
             "spring.sql.init.mode", "never",
+"logging.level.io.escrowmq.light", "info",
             "spring.datasource.url", database);
     try (Connection connection = DriverManager.getConnection(database);
         Statement statement = connection.createStatement()) {
