@@ -1,12 +1,15 @@
 package io.escrowmq.crash.light;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.dev.rocketmq.DevRocketMq;
+import io.escrowmq.light.ClientException;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Outgoing;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -25,6 +28,13 @@ final class LightOnApacheTest extends LightContract {
   void start(@TempDir Path directory) {
     apache =
         DevRocketMq.start(directory, List.of("broker-a"), Map.of("autoCreateTopicEnable", "true"));
+    // Its name server hears of the template for new topics a moment after the broker's start.
+    try (EscrowClient first = EscrowClient.at(nameServer()).start()) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreException(ClientException.class)
+          .until(() -> first.send(Outgoing.to("first", "hello")) != null);
+    }
   }
 
   @AfterAll
