@@ -25,7 +25,9 @@ public final class OwnCommand {
   /** An installation has this library in {@code lib/lib}, and the command in {@code bin}. */
   private static Optional<String> installed() {
     CodeSource source = OwnCommand.class.getProtectionDomain().getCodeSource();
-    if (source == null || !source.getLocation().getPath().endsWith(".jar")) {
+    if (source == null
+        || source.getLocation() == null
+        || !source.getLocation().getPath().endsWith(".jar")) {
       return Optional.empty();
     }
     Path command = Path.of(URI.create(source.getLocation().toString())).resolve("../../../bin/mq");
