@@ -30,6 +30,7 @@
     <module>storage-raft</module>
     <module>tx-coordinator</module>
     <module>spi-protocol</module>
+    <module>saga-coordinator</module>
     <module>protocols/protocol-net</module>
     <module>protocols/protocol-remoting</module>
     <module>mq-broker</module>
@@ -57,6 +58,7 @@
     <module>dev-rocketmq</module>
     <module>client-light</module>
     <module>client-java</module>
+    <module>saga</module>
     <module>spring</module>
     <module>spring-boot-starter</module>
     <module>spring-boot-3-starter</module>
@@ -73,6 +75,7 @@
     <module>samples/demo</module>
     <module>samples/bank-transfer</module>
     <module>samples/spring-bank</module>
+    <module>samples/travel</module>
     <module>samples/rocketmq-spring-bank</module>
     <module>samples/plain-java</module>
     <module>tests/architecture-tests</module>
@@ -230,6 +233,11 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>tx-coordinator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>saga-coordinator</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>saga-coordinator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>spi-storage-testkit</artifactId>
       <scope>test</scope>
     </dependency>

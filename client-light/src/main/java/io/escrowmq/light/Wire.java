@@ -100,6 +100,19 @@ public final class Wire {
     return Replies.send(question, reply);
   }
 
+  /** Sends a message to the broker that brought another one, and waits. It may be stored twice. */
+  public static void sendBeside(Received other, Outgoing message) {
+    Session session = other.origin().session();
+    Request request =
+        message.into(
+            new Request(Codes.SEND),
+            session.producerGroup(),
+            Request.ANY_QUEUE,
+            System.currentTimeMillis(),
+            session.ids().next());
+    await(session.ask(other.origin().broker(), request, "sending " + message));
+  }
+
   /** Waits for what ends by itself. */
   public static <T> T await(CompletableFuture<T> request) {
     return Futures.await(request, () -> "a request");

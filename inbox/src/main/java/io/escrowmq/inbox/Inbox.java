@@ -3,12 +3,9 @@ package io.escrowmq.inbox;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -37,7 +34,6 @@ public final class Inbox {
   public static final int MOST_CHARACTERS = 255;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
-  private static final int CLEANED_AT_ONCE = 1000;
 
   private final String table;
   private final Clock clock;
@@ -190,33 +186,7 @@ public final class Inbox {
    * @return how many rows were removed
    */
   public int clean(DataSource database, Duration olderThan) throws SQLException {
-    int removed = 0;
-    try (Connection connection = database.getConnection()) {
-      boolean autoCommit = connection.getAutoCommit();
-      connection.setAutoCommit(true);
-      try {
-        long now = Math.min(clock.millis(), databaseMs(connection));
-        long before = now - olderThan.toMillis();
-        int last;
-        do {
-          last = Vendor.of(connection).clean(connection, table, before, CLEANED_AT_ONCE);
-          removed += last;
-        } while (last > 0);
-      } finally {
-        connection.setAutoCommit(autoCommit);
-      }
-    }
-    return removed;
-  }
-
-  /** What the database's clock shows; nothing late if there is no row that could be old. */
-  private long databaseMs(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.setMaxRows(1);
-      try (ResultSet row = statement.executeQuery("select current_timestamp from " + table)) {
-        return row.next() ? row.getTimestamp(1).getTime() : 0;
-      }
-    }
+    return Vendor.clean(database, table, clock, olderThan);
   }
 
   /**
@@ -227,10 +197,8 @@ public final class Inbox {
    * @param product as {@link java.sql.DatabaseMetaData#getDatabaseProductName} says
    */
   public static String ddl(String product) {
-    String name = product.toLowerCase(Locale.ROOT);
-    boolean folds = name.contains("mariadb") || name.contains("mysql");
     // Four bytes for each character.
-    String type = folds ? "varbinary(1020)" : "varchar(255)";
+    String type = Vendor.named(product) == Vendor.MARIADB ? "varbinary(1020)" : "varchar(255)";
     return """
     create table escrow_inbox (
       consumer_group  %1$s not null,

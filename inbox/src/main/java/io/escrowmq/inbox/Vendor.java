@@ -6,11 +6,15 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.sql.Statement;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
+import javax.sql.DataSource;
 
-/** How databases insert a row unless there is one. */
+/** How databases insert a row unless there is one, and delete old ones. */
 enum Vendor {
   /** A failed statement would end the whole transaction. */
   POSTGRESQL(" on conflict do nothing", "insert into "),
@@ -19,6 +23,8 @@ enum Vendor {
 
   /** That a column is not there: PostgreSQL; MariaDB, MySQL and H2. */
   private static final Set<String> NO_COLUMN = Set.of("42703", "42S22");
+
+  private static final int CLEANED_AT_ONCE = 1000;
 
   private final String end;
   private final String begin;
@@ -29,7 +35,11 @@ enum Vendor {
   }
 
   static Vendor of(Connection connection) throws SQLException {
-    String product = connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
+    return named(connection.getMetaData().getDatabaseProductName());
+  }
+
+  static Vendor named(String productName) {
+    String product = productName.toLowerCase(Locale.ROOT);
     if (product.contains("postgres")) {
       return POSTGRESQL;
     }
@@ -118,7 +128,7 @@ enum Vendor {
     return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), found);
   }
 
-  private static boolean insertOrGoBack(Connection connection, PreparedStatement statement)
+  static boolean insertOrGoBack(Connection connection, PreparedStatement statement)
       throws SQLException {
     Savepoint before = connection.setSavepoint();
     try {
@@ -134,8 +144,43 @@ enum Vendor {
     }
   }
 
-  /** Removes some rows that are older; how many it was. */
-  int clean(Connection connection, String table, long beforeMs, int most) throws SQLException {
+  /**
+   * Removes the rows that are old by this clock and by the database's, some at a time; how many it
+   * was.
+   */
+  static int clean(DataSource database, String table, Clock clock, Duration olderThan)
+      throws SQLException {
+    int removed = 0;
+    try (Connection connection = database.getConnection()) {
+      boolean autoCommit = connection.getAutoCommit();
+      connection.setAutoCommit(true);
+      try {
+        long now = Math.min(clock.millis(), databaseMs(connection, table));
+        long before = now - olderThan.toMillis();
+        int last;
+        do {
+          last = of(connection).cleanSome(connection, table, before, CLEANED_AT_ONCE);
+          removed += last;
+        } while (last > 0);
+      } finally {
+        connection.setAutoCommit(autoCommit);
+      }
+    }
+    return removed;
+  }
+
+  /** What the database's clock shows; nothing late if there is no row that could be old. */
+  private static long databaseMs(Connection connection, String table) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.setMaxRows(1);
+      try (ResultSet row = statement.executeQuery("select current_timestamp from " + table)) {
+        return row.next() ? row.getTimestamp(1).getTime() : 0;
+      }
+    }
+  }
+
+  private int cleanSome(Connection connection, String table, long beforeMs, int most)
+      throws SQLException {
     String some =
         switch (this) {
           case MARIADB -> "delete from " + table + " where processed_at_ms < ? limit " + most;

@@ -12,3 +12,10 @@ create table if not exists escrow_inbox (
   primary key (consumer_group, message_key),
   index escrow_inbox_by_time (processed_at_ms)
 );
+create table if not exists escrow_step (
+  step_id         varchar(32) not null primary key,
+  state           varchar(9) not null,
+  answer          mediumtext character set utf8mb4 not null,
+  processed_at_ms bigint not null,
+  index escrow_step_by_time (processed_at_ms)
+);

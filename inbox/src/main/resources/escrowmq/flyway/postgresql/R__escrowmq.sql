@@ -12,3 +12,10 @@ create table if not exists escrow_inbox (
   primary key (consumer_group, message_key)
 );
 create index if not exists escrow_inbox_by_time on escrow_inbox (processed_at_ms);
+create table if not exists escrow_step (
+  step_id         varchar(32) not null primary key,
+  state           varchar(9) not null,
+  answer          text not null,
+  processed_at_ms bigint not null
+);
+create index if not exists escrow_step_by_time on escrow_step (processed_at_ms);

@@ -12,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
@@ -24,10 +25,13 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -56,6 +60,57 @@ abstract class InboxContract {
       run(source, statement);
     }
     return source;
+  }
+
+  /** Three deliveries of one step: the first rolls back while two wait for it. */
+  @Test
+  void ofAllWhoComeToAStepOneFindsItNew() throws Exception {
+    DataSource steps = empty();
+    for (String command : Fence.ddl(product()).strip().split(";", 0)) {
+      run(steps, command);
+    }
+    Fence fence = Fence.create();
+    Fence.Row done = new Fence.Row(Fence.State.DONE, "\"😀" + "x".repeat(250_000) + "\"");
+    Callable<Fence.Row> delivery =
+        () -> {
+          try (Connection connection = steps.getConnection()) {
+            connection.setAutoCommit(false);
+            Fence.Row found = fence.lock(connection, "s1");
+            fence.write(connection, "s1", done);
+            connection.commit();
+            return found;
+          }
+        };
+    try (Connection first = steps.getConnection()) {
+      first.setAutoCommit(false);
+      assertThat(fence.lock(first, "s1").state()).isEqualTo(Fence.State.NEW);
+      List<FutureTask<Fence.Row>> others =
+          List.of(new FutureTask<>(delivery), new FutureTask<>(delivery));
+      others.forEach(other -> new Thread(other).start());
+      assertThatThrownBy(() -> others.get(0).get(100, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      first.rollback();
+
+      assertThat(
+              List.of(
+                  afterDeadlock(others.get(0), delivery), afterDeadlock(others.get(1), delivery)))
+          .containsExactlyInAnyOrder(new Fence.Row(Fence.State.NEW, "null"), done);
+    }
+    assertThat(fence.clean(steps, Duration.ofHours(1))).isZero();
+    assertThat(fence.clean(steps, Duration.ofHours(-1))).isOne();
+  }
+
+  /**
+   * When the row that two wait for vanishes, InnoDB may end one of them; its command comes again.
+   */
+  private static Fence.Row afterDeadlock(Future<Fence.Row> attempt, Callable<Fence.Row> again)
+      throws Exception {
+    try {
+      return attempt.get(1, TimeUnit.MINUTES);
+    } catch (ExecutionException e) {
+      assertThat(e.getCause()).isInstanceOf(SQLTransactionRollbackException.class);
+      return again.call();
+    }
   }
 
   /** What migration tools find on the class path; they may run it again. */

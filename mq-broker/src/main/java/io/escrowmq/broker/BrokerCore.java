@@ -16,6 +16,7 @@ import io.escrowmq.broker.runtime.ClockWatch;
 import io.escrowmq.broker.runtime.Counters;
 import io.escrowmq.broker.runtime.Gate;
 import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sending.DelayCorrection;
 import io.escrowmq.broker.sending.DelayedDelivery;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -162,7 +163,7 @@ record BrokerCore(
   }
 
   /** Forgets what is old; blocks. */
-  void retain() {
+  void retain(SagaEngine sagas) {
     if (storage.maintenance().clock().isEmpty()) {
       ages.look();
       if (!clock.tellsAges()) {
@@ -175,5 +176,6 @@ record BrokerCore(
     new ResendRetention(storage).run();
     audit.forget(ages.storedBefore(settings.security().auditRetention()));
     unread.tidy();
+    sagas.forget(ages.storedBefore(SagaEngine.KEPT));
   }
 }

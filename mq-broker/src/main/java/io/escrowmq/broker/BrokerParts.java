@@ -10,6 +10,7 @@ import io.escrowmq.broker.members.Groups;
 import io.escrowmq.broker.members.StartOffsets;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.Encoder;
+import io.escrowmq.broker.messages.StoredProperties;
 import io.escrowmq.broker.offsets.Offsets;
 import io.escrowmq.broker.operating.BrokerOperations;
 import io.escrowmq.broker.operating.Directory;
@@ -25,6 +26,9 @@ import io.escrowmq.broker.runtime.Background;
 import io.escrowmq.broker.runtime.Ids;
 import io.escrowmq.broker.runtime.Inlet;
 import io.escrowmq.broker.runtime.Rates;
+import io.escrowmq.broker.sagas.SagaEngine;
+import io.escrowmq.broker.sagas.SagaMail;
+import io.escrowmq.broker.sagas.StoredSagaDesk;
 import io.escrowmq.broker.sending.DelayedMessages;
 import io.escrowmq.broker.sending.KeyedMessages;
 import io.escrowmq.broker.sending.Redelivery;
@@ -40,13 +44,16 @@ import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.OperatorDecisions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +77,7 @@ final class BrokerParts {
   final Groups groups;
   final Offsets offsets;
   final Operations operations;
+  private final SagaEngine sagas;
   private final Housekeeping housekeeping;
   private final Rates rates;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -126,6 +134,7 @@ final class BrokerParts {
     groups = new Groups(core.registry(), core.topics(), side.filters(), startOffsets);
     offsets = new Offsets(core.storage(), core.topics(), core.offsets());
     rates = new Rates(core.counters(), time);
+    sagas = new SagaEngine(sagaWorld());
     operations = operations(side, inlet, encoder, sendBacks);
     housekeeping = new Housekeeping(core.background(), core.counters());
   }
@@ -141,6 +150,20 @@ final class BrokerParts {
         core.offsets(),
         redelivery,
         core.counters());
+  }
+
+  private SagaEngine.World sagaWorld() {
+    StoredProperties properties =
+        new StoredProperties(core.settings().cluster(), core.settings().region());
+    SagaMail mail =
+        new SagaMail(
+            core.topics(),
+            new Encoder(identity::get),
+            core.ids(),
+            properties,
+            core.background().time());
+    return new SagaEngine.World(
+        core.storage(), core.background(), core.gate(), mail, core.audit(), core.counters());
   }
 
   private Consuming consuming(ReadSide side) {
@@ -170,6 +193,7 @@ final class BrokerParts {
         rates::all,
         desk(),
         new LetterDesk(side, core.registry(), inlet, core.audit(), encoder, directory),
+        new StoredSagaDesk(sagas, sagaWorld(), core.settings().transactions().fourEyes()),
         core.audit(),
         core.counters().flow,
         core.unread(),
@@ -190,9 +214,9 @@ final class BrokerParts {
   void start() {
     Background background = core.background();
     MessageLog log = core.storage().log();
-    Registration waiting = log.onAppend((queue, _) -> consuming.appended(queue));
+    Registration waiting = log.onAppend((queue, _) -> appended(queue));
     Registration readers = core.storage().maintenance().readBy(core.unread());
-    ArrivalPoll poll = new ArrivalPoll(log, background, consuming::waitedFor, consuming::appended);
+    ArrivalPoll poll = new ArrivalPoll(log, background, this::waitedFor, this::appended);
     arrivals =
         () -> {
           waiting.close();
@@ -204,12 +228,15 @@ final class BrokerParts {
     }
     core.delivery().start();
     core.coordinator().start();
+    sagas.start();
     BrokerSettings settings = core.settings();
     housekeeping.every(
         settings.timings().memberScan().toMillis(), "looking for silent clients", this::expire);
     housekeeping.every(Rates.SAMPLE_MS, "sampling the counters", this::sample);
     housekeeping.every(
-        settings.timings().retention().toMillis(), "removing old messages", core::retain);
+        settings.timings().retention().toMillis(),
+        "removing old messages",
+        () -> core.retain(sagas));
     core.clock().start(core.storage());
     LOG.info(
         "broker {} of cluster {} serves {} topics and {} consumer groups",
@@ -217,6 +244,17 @@ final class BrokerParts {
         settings.cluster(),
         core.topics().count(),
         core.registry().table().count());
+  }
+
+  private void appended(QueueId queue) {
+    consuming.appended(queue);
+    sagas.appended(queue);
+  }
+
+  private Set<QueueId> waitedFor() {
+    Set<QueueId> all = new HashSet<>(consuming.waitedFor());
+    all.addAll(sagas.waitedFor());
+    return all;
   }
 
   /** What moves rows of applications' databases into queues; has nothing to do yet. */
@@ -233,10 +271,12 @@ final class BrokerParts {
     Map<String, Long> statistics = new TreeMap<>();
     core.addTo(statistics);
     consuming.addTo(statistics);
+    sagas.addTo(statistics);
     return statistics;
   }
 
   boolean drain(Duration atMost) {
+    sagas.close();
     core.gate().close();
     consuming.close();
     TimeSource time = core.background().time();
@@ -258,6 +298,7 @@ final class BrokerParts {
     if (!closed.compareAndSet(false, true)) {
       return false;
     }
+    sagas.close();
     core.gate().close();
     consuming.close();
     arrivals.close();

@@ -142,7 +142,7 @@ public final class BusinessDatabase {
     create("escrow_inbox", Inbox::ddl);
   }
 
-  private void create(String table, UnaryOperator<String> scriptForProduct) throws SQLException {
+  void create(String table, UnaryOperator<String> scriptForProduct) throws SQLException {
     if (hasTable(table)) {
       return;
     }

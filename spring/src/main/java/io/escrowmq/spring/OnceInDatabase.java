@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,29 +84,55 @@ public final class OnceInDatabase {
    */
   @Nullable Object call(ListenerMethod method, String group, List<IncomingMessage> messages)
       throws Exception {
-    AtomicReference<@Nullable Object> answer = new AtomicReference<>();
+    return inTransaction(
+            connection -> {
+              Set<IncomingMessage> news = note(connection, group, messages);
+              if (news.size() < messages.size()) {
+                log.debug(
+                    "{} has worked on {} of these messages already: {}",
+                    method,
+                    messages.size() - news.size(),
+                    messages);
+              }
+              return news.isEmpty()
+                  ? Optional.empty()
+                  : Optional.ofNullable(
+                      method.call(messages.stream().filter(news::contains).toList()));
+            })
+        .orElse(null);
+  }
+
+  BusinessDatabase database() {
+    return database;
+  }
+
+  /** The application's work, which may throw anything. */
+  @FunctionalInterface
+  interface Work<T> {
+    T on(Connection connection) throws Exception;
+  }
+
+  /** Does it in a transaction of the database; if it throws, rolls back and throws the same. */
+  <T> T inTransaction(Work<T> work) throws Exception {
     try {
-      transactions.executeWithoutResult(status -> {
-        try {
-          Set<IncomingMessage> news =
-              database.inTransaction(connection -> note(connection, group, messages));
-          if (news.size() < messages.size()) {
-            log.debug(
-                "{} has worked on {} of these messages already: {}",
-                method,
-                messages.size() - news.size(),
-                messages);
-          }
-          if (!news.isEmpty()) {
-            answer.set(method.call(messages.stream().filter(news::contains).toList()));
-          }
-        } catch (Exception e) { // whatever the application throws
-          throw new Failure(e);
-        }
-      });
-      return answer.get();
+      return Objects.requireNonNull(
+          transactions.execute(status -> {
+            try {
+              return database.inTransaction(connection -> carried(work, connection));
+            } catch (SQLException e) {
+              throw new Failure(e);
+            }
+          }));
     } catch (Failure e) {
       throw e.cause;
+    }
+  }
+
+  private static <T> T carried(Work<T> work, Connection connection) {
+    try {
+      return work.on(connection);
+    } catch (Exception e) { // whatever the application throws
+      throw new Failure(e);
     }
   }
 

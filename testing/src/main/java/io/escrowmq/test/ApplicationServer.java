@@ -1,5 +1,6 @@
 package io.escrowmq.test;
 
+import io.escrowmq.saga.SagaJson;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.springframework.test.context.BootstrapWith;
@@ -12,6 +13,11 @@ final class ApplicationServer {
 
   static boolean isUsedBy(ExtensionContext test) {
     return AnnotationSupport.isAnnotated(test.getRequiredTestClass(), BootstrapWith.class);
+  }
+
+  static TestSteps steps(ExtensionContext test) {
+    return new TestSteps(
+        of(test), SpringExtension.getApplicationContext(test).getBean(SagaJson.class));
   }
 
   static EscrowServer of(ExtensionContext test) {

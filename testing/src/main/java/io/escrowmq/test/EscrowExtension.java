@@ -3,6 +3,7 @@ package io.escrowmq.test;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -11,9 +12,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Gives tests their server: the one of their Spring application, or one for their class. */
-final class EscrowExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
+final class EscrowExtension
+    implements BeforeAllCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
 
   private static final Namespace OURS = Namespace.create(EscrowExtension.class);
+  private static final String STEPS = "steps";
   private static final boolean SPRING = isPresent("org.springframework.test.context.TestContext");
 
   private EscrowExtension() {}
@@ -48,13 +51,34 @@ final class EscrowExtension implements BeforeAllCallback, AfterAllCallback, Para
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
-    return type == EscrowServer.class || type == TestClock.class;
+    return type == EscrowServer.class
+        || type == TestClock.class
+        || (type == TestSteps.class && hasApplication(context));
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    if (parameter.getParameter().getType() == TestSteps.class) {
+      return steps(context);
+    }
     EscrowServer server = server(context);
     return parameter.getParameter().getType() == TestClock.class ? server.clock() : server;
+  }
+
+  /** One for a test and what runs before and after it. */
+  private static Object steps(ExtensionContext context) {
+    ExtensionContext.Store store = context.getStore(OURS);
+    if (store.get(STEPS) == null) {
+      store.put(STEPS, ApplicationServer.steps(context));
+    }
+    return Objects.requireNonNull(store.get(STEPS));
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) throws Exception {
+    if (context.getStore(OURS).remove(STEPS) instanceof AutoCloseable steps) {
+      steps.close();
+    }
   }
 
   private static boolean hasApplication(ExtensionContext context) {

@@ -313,7 +313,8 @@ public final class OperatorDecisions {
     return Decisions.rowKey(handle.holdId());
   }
 
-  private static void check(String operator, String reason) {
+  /** Throws {@link IllegalArgumentException} for a name or a reason that cannot be on record. */
+  public static void check(String operator, String reason) {
     if (operator.isBlank() || operator.length() > MAX_OPERATOR) {
       throw new IllegalArgumentException(
           "an operator has a name of 1 to " + MAX_OPERATOR + " characters");

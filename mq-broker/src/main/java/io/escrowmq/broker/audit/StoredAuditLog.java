@@ -69,7 +69,12 @@ public final class StoredAuditLog implements AuditLog {
    */
   public Mutation record(
       String action, String subject, Map<String, ?> before, Map<String, ?> after) {
-    Author author = Author.current();
+    return record(Author.current(), action, subject, before, after);
+  }
+
+  /** The same for a change whose request names its author. */
+  public Mutation record(
+      Author author, String action, String subject, Map<String, ?> before, Map<String, ?> after) {
     long nowMs = nowMs();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("v", VERSION);

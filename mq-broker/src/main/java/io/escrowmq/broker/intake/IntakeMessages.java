@@ -6,6 +6,7 @@ import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.messages.StoredProperties;
 import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.broker.sagas.SagaChecks;
 import io.escrowmq.broker.sending.SendChecks;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
@@ -16,6 +17,7 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
@@ -25,8 +27,10 @@ import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +59,7 @@ public final class IntakeMessages {
     this.topics = topics;
     this.encoder = encoder;
     this.time = time;
-    this.checks = new SendChecks(settings, ids);
+    this.checks = new SendChecks(settings, ids, topics);
     this.properties = new StoredProperties(settings.cluster(), settings.region());
     this.deliveryTimes = DeliveryTimes.by(settings);
     this.queuesOfNewTopics = settings.topics().queues();
@@ -121,6 +125,15 @@ public final class IntakeMessages {
     long number = row.enqueuedAtMs() << ID_BITS | row.id() & (1L << ID_BITS) - 1;
     HexFormat hex = HexFormat.of();
     return (hex.toHexDigits(source) + hex.toHexDigits(number)).toUpperCase(Locale.ROOT);
+  }
+
+  /** The topic of a row, and those to which it has a saga send. */
+  public static List<String> topicsOf(IntakeRow row) {
+    List<String> all = new ArrayList<>(List.of(row.topic()));
+    if (row.topic().equals(SagaDesk.TOPIC) && row.defect().isEmpty()) {
+      all.addAll(SagaChecks.read(row.body(), 0).topics());
+    }
+    return all;
   }
 
   private TopicConfig topic(String name) {

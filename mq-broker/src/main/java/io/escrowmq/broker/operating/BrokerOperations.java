@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param speeds gathers the rates
  * @param transactionDesk what is known about them, and decisions by hand
  * @param messageDesk where single messages are
+ * @param sagaDesk sagas, and wishes about them
  * @param auditLog what operators changed
  * @param flow what topics and groups had
  * @param retention what went unread
@@ -29,6 +31,7 @@ public record BrokerOperations(
     Supplier<Map<String, Rate>> speeds,
     TransactionDesk transactionDesk,
     MessageDesk messageDesk,
+    SagaDesk sagaDesk,
     AuditLog auditLog,
     Flow flow,
     RetentionReport retention,

@@ -7,12 +7,14 @@ import io.escrowmq.broker.runtime.Counters;
 import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.runtime.LargeChange;
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.Topics;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -62,7 +64,9 @@ public record UnreadMessages(
     }
     TopicReaders readers = readersOf(queues);
     for (QueueId queue : queues) {
-      if (isInternal(queue.topic())) {
+      if (queue.topic().equals(SagaDesk.TOPIC)) {
+        read.put(queue, SagaEngine.readUntil(storage.tables()));
+      } else if (isInternal(queue.topic())) {
         read.put(queue, Long.MAX_VALUE);
       } else {
         readers.readUntil(queue).ifPresent(offset -> read.put(queue, offset));

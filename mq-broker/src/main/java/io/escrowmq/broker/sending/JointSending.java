@@ -43,7 +43,7 @@ final class JointSending implements JointServices {
     this.joint = joint;
     this.parts = parts;
     this.time = time;
-    this.checks = new SendChecks(settings, parts.ids());
+    this.checks = new SendChecks(settings, parts.ids(), parts.topics());
     this.properties = new StoredProperties(settings.cluster(), settings.region());
     this.deliveryTimes = deliveryTimes;
   }

@@ -2,13 +2,16 @@ package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.broker.sagas.SagaChecks;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.Topics;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
@@ -19,8 +22,10 @@ public final class SendChecks {
   private final int maxMessageBytes;
   private final boolean checksMessageType;
   private final Ids ids;
+  private final Topics topics;
 
-  public SendChecks(BrokerSettings settings, Ids ids) {
+  public SendChecks(BrokerSettings settings, Ids ids, Topics topics) {
+    this.topics = topics;
     this.maxMessageBytes = settings.limits().maxMessageBytes();
     this.checksMessageType = settings.topics().checkMessageType();
     this.ids = ids;
@@ -41,16 +46,14 @@ public final class SendChecks {
   }
 
   /**
-   * The queue that the message goes to. Where that is left to the broker, messages with one
-   * sharding key go to one queue: the one that official producers choose, to whom the key is a text
-   * too.
+   * The queue that the message goes to, if the topic takes it. Where that is left to the broker,
+   * messages with one sharding key go to one queue: the one that official producers choose, to whom
+   * the key is a text too.
    */
   public QueueId queueFor(SendRequest request, TopicConfig topic) {
-    if (!topic.writable()) {
-      throw new BrokerException(
-          ErrorCode.NO_PERMISSION,
-          "topic " + topic.name() + " does not accept messages",
-          "Give it the write permission, or send elsewhere.");
+    Topics.requireWritable(topic);
+    if (topic.name().equals(SagaDesk.TOPIC)) {
+      SagaChecks.check(request, topics);
     }
     int queue = request.queue();
     if (queue < 0) {

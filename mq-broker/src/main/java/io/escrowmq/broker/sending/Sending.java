@@ -27,6 +27,7 @@ import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
@@ -71,7 +72,7 @@ public final class Sending implements SendServices {
     this.parts = parts;
     this.time = time;
     this.settings = settings;
-    this.checks = new SendChecks(settings, parts.ids());
+    this.checks = new SendChecks(settings, parts.ids(), parts.topics());
     this.properties = new StoredProperties(settings.cluster(), settings.region());
     this.deliveryTimes = deliveryTimes;
     this.joint = new JointSending(joint, parts, time, settings, deliveryTimes);
@@ -371,6 +372,9 @@ public final class Sending implements SendServices {
     String topic = request.envelope().topic();
     if (TopicNames.isRetry(topic) || TopicNames.isDeadLetter(topic)) {
       throw illegalBatch("a batch cannot go to the retry or dead-letter topic " + topic);
+    }
+    if (topic.equals(SagaDesk.TOPIC)) {
+      throw illegalBatch("a batch cannot go to the topic " + topic);
     }
     int count = request.entries().size();
     if (count == 0 || count > WriteBatch.MAX_MUTATIONS) {

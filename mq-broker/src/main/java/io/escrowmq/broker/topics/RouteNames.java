@@ -4,8 +4,10 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -21,6 +23,13 @@ record RouteNames(BrokerSettings settings, Predicate<String> knownGroup) {
   /** What the auto-create template allows. */
   static final int TEMPLATE_PERMISSION = TopicConfig.READ | TopicConfig.WRITE | TopicConfig.INHERIT;
 
+  /**
+   * By the route of the first a producer finds every broker that may ask it, without a right to
+   * list them.
+   */
+  private static final Set<String> ALWAYS_ROUTED =
+      Set.of(JointServices.TOPIC, SagaDesk.TOPIC, TopicNames.TRACE, TopicNames.SELF_TEST);
+
   Optional<TopicConfig> route(String topic) {
     if (topic.equals(TopicNames.TEMPLATE)) {
       return settings.topics().autoCreate()
@@ -33,13 +42,7 @@ record RouteNames(BrokerSettings settings, Predicate<String> knownGroup) {
     boolean groupTopic =
         TopicNames.isRetry(topic)
             && (settings.topics().autoCreate() || knownGroup.test(TopicNames.groupOf(topic)));
-    if (isOwn(topic)
-        || groupTopic
-        // By this route a producer finds every broker that may ask it, without a right to list
-        // them.
-        || topic.equals(JointServices.TOPIC)
-        || topic.equals(TopicNames.TRACE)
-        || topic.equals(TopicNames.SELF_TEST)) {
+    if (isOwn(topic) || groupTopic || ALWAYS_ROUTED.contains(topic)) {
       return Optional.of(TopicConfig.of(topic, INTERNAL_QUEUES));
     }
     return Optional.empty();

@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TopicServices;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -176,7 +177,7 @@ public final class Topics implements TopicServices {
 
   @Override
   public void delete(String topic) {
-    if (topic.equals(AUDIT.name())) {
+    if (topic.equals(AUDIT.name()) || topic.equals(SagaDesk.TOPIC)) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "the topic " + topic + " belongs to the system",
@@ -227,7 +228,9 @@ public final class Topics implements TopicServices {
     }
     TopicNames.checkTopic(topic);
     // Tools measure a broker by sending to its name.
-    if (topic.equals(TopicNames.TRACE) || topic.equals(settings.name())) {
+    if (topic.equals(TopicNames.TRACE)
+        || topic.equals(settings.name())
+        || topic.equals(SagaDesk.TOPIC)) {
       return create(TopicConfig.of(topic, INTERNAL_QUEUES));
     }
     TopicConfig like = templateFor(topic, template);
@@ -235,6 +238,30 @@ public final class Topics implements TopicServices {
     int queues = wantedQueues > 0 ? Math.min(wantedQueues, most) : most;
     int permission = like.permission() & ~TopicConfig.INHERIT;
     return create(new TopicConfig(topic, queues, queues, permission, 0, false, Map.of()));
+  }
+
+  /** Refuses a topic to which a client's message could not go at this moment; creates nothing. */
+  public void requireOpenForSend(String topic) {
+    TopicConfig found = topics.find(topic);
+    requireWritable(found != null && !isSystemName(topic) ? found : templateFor(topic, ""));
+  }
+
+  /** Refuses a topic that takes no messages. */
+  public static void requireWritable(TopicConfig topic) {
+    if (!topic.writable()) {
+      throw new BrokerException(
+          ErrorCode.NO_PERMISSION,
+          "topic " + topic.name() + " does not accept messages",
+          "Give it the write permission, or send elsewhere.");
+    }
+  }
+
+  /**
+   * A topic for the broker's own messages, created if missing whatever the rules say. Does not
+   * block.
+   */
+  public CompletionStage<TopicConfig> ensure(String topic) {
+    return create(TopicConfig.of(topic, settings.topics().queues()));
   }
 
   /** The retry or dead-letter topic of a group, created if missing. Does not block. */
@@ -308,10 +335,11 @@ public final class Topics implements TopicServices {
             "Create the topic, or switch on auto-creation."));
   }
 
-  /** True if the topic belongs to the broker: users neither create nor send to it. */
+  /** True if the topic belongs to the broker: users do not create it. */
   public boolean isSystemName(String topic) {
     return TopicNames.isReserved(topic)
         || topic.equals(AUDIT.name())
+        || topic.equals(SagaDesk.TOPIC)
         || topic.equals(JointTransactions.QUEUE.topic())
         || names.isOwn(topic);
   }

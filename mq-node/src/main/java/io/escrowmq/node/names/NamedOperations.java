@@ -8,6 +8,7 @@ import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
@@ -43,6 +44,11 @@ record NamedOperations(BrokerServices broker, Share share, ResetRelay resets)
   @Override
   public MessageDesk messageDesk() {
     return broker.operations().messageDesk();
+  }
+
+  @Override
+  public SagaDesk sagaDesk() {
+    return broker.operations().sagaDesk();
   }
 
   @Override

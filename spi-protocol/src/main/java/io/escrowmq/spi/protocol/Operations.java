@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
@@ -35,6 +36,11 @@ public interface Operations {
   /** Where single messages are, and those that died. */
   default MessageDesk messageDesk() {
     throw new UnsupportedOperationException("this server does not follow single messages");
+  }
+
+  /** Sagas, and what operators do about them. */
+  default SagaDesk sagaDesk() {
+    throw new UnsupportedOperationException("this server plays no sagas");
   }
 
   /** What operators changed. */

@@ -1,10 +1,14 @@
 package io.escrowmq.spring.boot3;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.escrowmq.saga.Saga;
+import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import io.escrowmq.spring.boot.JsonPayloads;
+import java.io.IOException;
+import java.lang.reflect.Type;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -25,6 +29,29 @@ public class Boot3AutoConfiguration {
     MappingJackson2MessageConverter converter = new MappingJackson2MessageConverter();
     json.ifAvailable(converter::setObjectMapper);
     return new JsonPayloads(converter);
+  }
+
+  /** The same for sagas. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(Saga.class)
+  static class WithSagas {
+    @Bean
+    @ConditionalOnMissingBean
+    SagaJson escrowSagaJson(ObjectProvider<ObjectMapper> json) {
+      return new Jackson2Json(json.getIfAvailable(ObjectMapper::new));
+    }
+
+    private record Jackson2Json(ObjectMapper mapper) implements SagaJson {
+      @Override
+      public String write(Object value) throws IOException {
+        return mapper.writeValueAsString(value);
+      }
+
+      @Override
+      public Object read(String json, Type type) throws IOException {
+        return mapper.readValue(json, mapper.constructType(type));
+      }
+    }
   }
 
   /** For applications with health. */

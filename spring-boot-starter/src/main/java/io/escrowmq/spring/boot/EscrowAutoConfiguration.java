@@ -1,5 +1,7 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.saga.Saga;
+import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowMessageConverter;
@@ -9,12 +11,15 @@ import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.Outboxes;
 import io.escrowmq.spring.ReactiveSends;
+import io.escrowmq.spring.SagaServices;
+import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.SendInterceptor;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.WatchedTransactions;
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -25,6 +30,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -212,6 +218,48 @@ public class EscrowAutoConfiguration {
     JsonPayloads escrowJsonPayloads(ObjectProvider<JsonMapper> json) {
       return new JsonPayloads(
           new JacksonJsonMessageConverter(json.getIfAvailable(JsonMapper::new)));
+    }
+  }
+
+  /** The same for sagas. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass({JsonMapper.class, JacksonJsonMessageConverter.class, Saga.class})
+  static class SagasWithJackson3 {
+    @Bean
+    @ConditionalOnMissingBean
+    SagaJson escrowSagaJson(ObjectProvider<JsonMapper> json) {
+      return new Jackson3Json(json.getIfAvailable(JsonMapper::new));
+    }
+
+    private record Jackson3Json(JsonMapper mapper) implements SagaJson {
+      @Override
+      public String write(Object value) {
+        return mapper.writeValueAsString(value);
+      }
+
+      @Override
+      public Object read(String json, Type type) {
+        return mapper.readValue(json, mapper.constructType(type));
+      }
+    }
+  }
+
+  /** Not for applications that have excluded that library. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(Saga.class)
+  static class WithSagas {
+    @Bean
+    @ConditionalOnMissingBean
+    Sagas escrowSagas(EscrowTemplate template, ObjectProvider<SagaJson> json) {
+      return new Sagas(template, json::getObject);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    SagaServices escrowSagaServices(
+        ConfigurableListableBeanFactory beans, EscrowClientProperties properties) {
+      return new SagaServices(
+          beans, database -> TableCreator.isWanted(database, properties.createTables()));
     }
   }
 

@@ -9,10 +9,14 @@ final class TableCreator {
 
   private TableCreator() {}
 
+  static boolean isWanted(BusinessDatabase database, TableCreation when) throws SQLException {
+    return when == TableCreation.ALWAYS
+        || (when == TableCreation.EMBEDDED && database.isEmbedded());
+  }
+
   static void create(BusinessDatabase database, TableCreation when) {
     try {
-      if (when == TableCreation.ALWAYS
-          || (when == TableCreation.EMBEDDED && database.isEmbedded())) {
+      if (isWanted(database, when)) {
         database.createTables();
       }
     } catch (SQLException e) {

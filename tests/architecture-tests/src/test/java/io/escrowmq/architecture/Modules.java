@@ -29,7 +29,8 @@ final class Modules {
           Map.entry("protocol.remoting", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("protocol.grpc", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("protocol.http", Set.of("protocol.net", "spi.protocol", "spi.storage")),
-          Map.entry("broker", Set.of("spi.protocol", "spi.storage", "tx")),
+          Map.entry("saga.coordinator", Set.of("spi.protocol", "spi.storage")),
+          Map.entry("broker", Set.of("saga.coordinator", "spi.protocol", "spi.storage", "tx")),
           Map.entry("node", Set.of("broker", "spi.protocol", "spi.storage", "tx")),
           // What applications have in their databases: the server prints the scripts.
           Map.entry("inbox", Set.of()),
@@ -115,7 +116,12 @@ final class Modules {
           Map.entry(
               "tools.jackson",
               Set.of(
-                  "protocol.remoting", "protocol.http", "server", "server.checks", "commandline")),
+                  "protocol.remoting",
+                  "protocol.http",
+                  "saga.coordinator",
+                  "server",
+                  "server.checks",
+                  "commandline")),
           Map.entry(
               "org.junit", Set.of("spi.storage.testkit", "spi.protocol.testkit", "storage.check")),
           Map.entry("org.apache.rocketmq", Set.of("migration")),

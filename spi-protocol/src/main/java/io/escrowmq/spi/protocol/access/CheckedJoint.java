@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.access;
 
+import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.ProducerRights;
 import io.escrowmq.spi.protocol.security.Need;
@@ -12,7 +13,8 @@ import java.util.concurrent.CompletionStage;
  * transaction's own, so the right on the group that a request names is the right on the
  * transaction.
  */
-record CheckedJoint(JointServices joint, Access access) implements JointServices {
+record CheckedJoint(BrokerServices broker, JointServices joint, Access access)
+    implements JointServices {
 
   @Override
   public CompletionStage<Opened> open(OpenRequest request) {
@@ -24,6 +26,7 @@ record CheckedJoint(JointServices joint, Access access) implements JointServices
     return Access.stage(
         () -> {
           access.requireTopic(request.message().topic(), Access.PUB);
+          CheckedSagas.requireToCause(broker, access, request.message());
           requireProducer(request.message().producerGroup());
         },
         () -> joint.add(request));

@@ -8,6 +8,7 @@ import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
@@ -45,6 +46,11 @@ record CheckedOperations(BrokerServices broker, Operations operations, Access ac
   @Override
   public MessageDesk messageDesk() {
     return new CheckedMessages(broker, operations.messageDesk(), access);
+  }
+
+  @Override
+  public SagaDesk sagaDesk() {
+    return new CheckedSagas(operations.sagaDesk(), access);
   }
 
   @Override

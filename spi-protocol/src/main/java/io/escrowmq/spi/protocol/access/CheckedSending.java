@@ -42,8 +42,7 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
     }
     return Access.stage(
         () -> {
-          access.require(target, Access.PUB);
-          origins(request).forEach(origin -> access.requireTopic(origin, Access.PUB));
+          requirePub(request);
           requireProducer(request);
         },
         () -> broker.sending().send(request));
@@ -59,6 +58,7 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
           }
           origins(request)
               .forEach(origin -> access.requireNotDenied(Resource.topic(origin), Access.PUB));
+          CheckedSagas.requireToCause(broker, access, request);
         },
         () -> access.asAuthor(() -> broker.sending().sendByHand(request)));
   }
@@ -89,6 +89,7 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
   private void requirePub(SendRequest request) {
     access.requireTopic(request.topic(), Access.PUB);
     origins(request).forEach(origin -> access.requireTopic(origin, Access.PUB));
+    CheckedSagas.requireToCause(broker, access, request);
   }
 
   /** Topics that the message claims to come from: whoever gets it takes it for one of theirs. */
@@ -216,6 +217,6 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
 
   @Override
   public JointServices joint() {
-    return new CheckedJoint(broker.sending().joint(), access);
+    return new CheckedJoint(broker, broker.sending().joint(), access);
   }
 }

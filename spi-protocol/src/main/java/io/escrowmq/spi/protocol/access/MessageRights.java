@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.Withheld;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Principal;
@@ -26,7 +27,7 @@ final class MessageRights {
 
   /** Their messages tell about messages of all topics. */
   private static final Set<String> TELL_OF_OTHERS =
-      Set.of("EMQ_SYS_TX_AUDIT", "RMQ_SYS_TRACE_TOPIC");
+      Set.of("EMQ_SYS_TX_AUDIT", "RMQ_SYS_TRACE_TOPIC", SagaDesk.TOPIC);
 
   private final Principal user;
   private final InetAddress from;

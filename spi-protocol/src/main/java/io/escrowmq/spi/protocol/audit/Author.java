@@ -23,6 +23,11 @@ public interface Author {
     return new KnownAuthor(user, from, "");
   }
 
+  /** The same, who has said why. */
+  static Author of(String user, String from, String reason) {
+    return new KnownAuthor(user, from, reason);
+  }
+
   /** Who makes the call that this thread is in; nobody outside of {@link #call}. */
   static Author current() {
     return KnownAuthor.CURRENT.orElse(KnownAuthor.NOBODY);

@@ -96,6 +96,7 @@ final class DeniedTopicTest {
           "GroupProgress.all",
           "GroupProgress.of",
           "PullChecks.open",
+          "SagaDesk.list",
           "TransactionContents.of",
           "TransactionDesk.list",
           "TransactionDesk.proposals",

@@ -43,15 +43,24 @@ final class Bank {
     this.tellers = tellers;
     this.settings =
         Map.of(
-            "bank", name,
-            "partner", partner,
-            "escrowmq.client.servers", server,
-            "escrowmq.client.transactions", "half",
-            "escrowmq.client.create-tables", "always",
-            "spring.application.name", application,
-            "spring.sql.init.mode", "never",
-"logging.level.io.escrowmq.light", "info",
-            "spring.datasource.url", database);
+            "bank",
+            name,
+            "partner",
+            partner,
+            "escrowmq.client.servers",
+            server,
+            "escrowmq.client.transactions",
+            "half",
+            "escrowmq.client.create-tables",
+            "always",
+            "spring.application.name",
+            application,
+            "spring.sql.init.mode",
+            "never",
+            "logging.level.io.escrowmq.light",
+            "info",
+            "spring.datasource.url",
+            database);
     try (Connection connection = DriverManager.getConnection(database);
         Statement statement = connection.createStatement()) {
       for (String table : List.of("paid", "booked")) {

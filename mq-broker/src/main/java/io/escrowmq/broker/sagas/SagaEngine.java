@@ -1,0 +1,384 @@
+package io.escrowmq.broker.sagas;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.Background;
+import io.escrowmq.broker.runtime.Counters;
+import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.Gate;
+import io.escrowmq.saga.coordinator.Digests;
+import io.escrowmq.saga.coordinator.Event;
+import io.escrowmq.saga.coordinator.EventReader;
+import io.escrowmq.saga.coordinator.Saga;
+import io.escrowmq.saga.coordinator.Turn;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.tx.ServerSecret;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The only reader of {@link SagaDesk#TOPIC}, and the only writer of sagas: one batch at a time. It
+ * keeps nothing that the store does not have, so a start costs one row however many sagas are open;
+ * and it rests until the first saga comes. Thread-safe.
+ */
+public final class SagaEngine implements AutoCloseable {
+  /** How long a saga is kept after its end. */
+  public static final Duration KEPT = Duration.ofDays(7);
+
+  private static final Logger LOG = LoggerFactory.getLogger(SagaEngine.class);
+  private static final ReadLimits EVENTS_AT_ONCE = new ReadLimits(256, 1 << 20);
+  private static final int ROWS_AT_ONCE = 256;
+  private static final long LOOK_MS = 250;
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private final World world;
+  private final SagaTables tables;
+  private final SagaCache cache;
+  private final SagaFigures figures = new SagaFigures();
+
+  /** Of whoever makes a batch. Fair: operators must not wait until no event is left. */
+  private final ReentrantLock writing = new ReentrantLock(true);
+
+  /** Calls of {@link #wake} that no run has dealt with; a run is under way if there are any. */
+  private final AtomicInteger wakes = new AtomicInteger();
+
+  private final AtomicBoolean looking = new AtomicBoolean();
+
+  /** No timer is earlier. */
+  private volatile long nextTimerMs;
+
+  /** Null until memory is known to agree with the store, and again after a failure. */
+  private @Nullable String secret;
+
+  private volatile boolean troubled;
+  private volatile boolean closed;
+
+  /** What the engine works with. */
+  public record World(
+      Storage storage,
+      Background background,
+      Gate gate,
+      SagaMail mail,
+      StoredAuditLog audit,
+      Counters counters) {}
+
+  public SagaEngine(World world) {
+    this.world = world;
+    this.tables = new SagaTables(world.storage().tables());
+    this.cache = new SagaCache(tables);
+  }
+
+  /** Goes on where the store is; blocks for one row. */
+  public void start() {
+    if (isUsed()) {
+      figures.progress = tables.progress();
+      keepLooking();
+    }
+  }
+
+  private boolean isUsed() {
+    return world.mail().topics().find(SagaDesk.TOPIC) != null;
+  }
+
+  /** The queue of which it wants to hear, for stores that have to be asked. */
+  public Set<QueueId> waitedFor() {
+    return isUsed() ? Set.of(SagaTables.EVENTS) : Set.of();
+  }
+
+  /** A queue has new messages. Never blocks. */
+  public void appended(QueueId queue) {
+    if (queue.equals(SagaTables.EVENTS)) {
+      keepLooking();
+      if (!troubled) {
+        wake();
+      }
+    }
+  }
+
+  /** The offset of the next event that the engine of a store will read; blocks. */
+  public static long readUntil(Tables tables) {
+    return new SagaTables(tables).progress().offset();
+  }
+
+  private void keepLooking() {
+    if (!looking.get() && looking.compareAndSet(false, true)) {
+      lookLater();
+    }
+  }
+
+  private void lookLater() {
+    var _ =
+        world
+            .background()
+            .scheduler()
+            .after(
+                LOOK_MS,
+                () -> {
+                  if (!closed) {
+                    if (troubled || nextTimerMs <= nowMs()) {
+                      wake();
+                    }
+                    lookLater();
+                  }
+                });
+  }
+
+  private void wake() {
+    if (!closed && wakes.getAndIncrement() == 0) {
+      world.background().workers().execute(this::run);
+    }
+  }
+
+  private void run() {
+    int heard;
+    do {
+      heard = wakes.get();
+      work();
+    } while (wakes.addAndGet(-heard) > 0);
+  }
+
+  private void work() {
+    try {
+      boolean more = true;
+      while (more && !closed) {
+        more = write(this::fill);
+      }
+      if (troubled) {
+        troubled = false;
+        LOG.info("sagas go on");
+      }
+    } catch (RuntimeException e) {
+      world.counters().backgroundErrors.increment();
+      if (!troubled && !closed) {
+        Failures.sayAgain(LOG, "playing sagas", e);
+      }
+      troubled = true;
+    }
+  }
+
+  /**
+   * Has a batch filled and writes it, unless the filling says false; blocks.
+   *
+   * @throws BrokerException if it is not known to be written
+   */
+  boolean write(Predicate<SagaBatch> filling) {
+    lock();
+    boolean known = false;
+    try {
+      world.gate().checkOpen();
+      if (secret == null) {
+        load();
+      }
+      SagaBatch batch = new SagaBatch(world, cache, figures);
+      boolean filled = filling.test(batch);
+      if (filled) {
+        long earliestMs = batch.write();
+        nextTimerMs = Math.min(nextTimerMs, earliestMs);
+      }
+      known = true;
+      return filled;
+    } finally {
+      if (!known) {
+        secret = null;
+        nextTimerMs = 0;
+      }
+      writing.unlock();
+    }
+  }
+
+  private void lock() {
+    try {
+      if (!writing.tryLock(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new BrokerException(
+            ErrorCode.STORE_UNAVAILABLE,
+            "sagas have waited for the store for " + PATIENCE.toSeconds() + " s; nothing was done",
+            "Look at the store's health, and ask again.");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new BrokerException(
+          ErrorCode.NOT_SERVING,
+          "the broker ends; nothing was done",
+          "Ask the broker that serves now.",
+          e);
+    }
+  }
+
+  /** A batch whose outcome is unknown may still be on its way. */
+  private void load() {
+    var _ = Failures.await(world.storage().write(SagaTables.barrier()));
+    cache.clear();
+    figures.progress = tables.progress();
+    secret = HexFormat.of().formatHex(ServerSecret.derived(tables.tables(), "sagas").orElseThrow());
+  }
+
+  /** Answers that are there come before time limits that have passed. */
+  private boolean fill(SagaBatch batch) {
+    long from = figures.progress.offset();
+    try (MessageBatch events =
+        world.storage().log().read(SagaTables.EVENTS, from, EVENTS_AT_ONCE)) {
+      if (from < events.bounds().min()) {
+        lost(batch, from, events.bounds().min());
+        return true;
+      }
+      long next = from;
+      for (Message event : events.messages()) {
+        if (!batch.isFull()) {
+          take(batch, event);
+          batch.readUntil(++next);
+        }
+      }
+      boolean fired = next >= events.bounds().max() && fire(batch);
+      return fired || next > from;
+    }
+  }
+
+  private void lost(SagaBatch batch, long from, long to) {
+    batch.readUntil(to);
+    batch.add(
+        world
+            .audit()
+            .record(
+                "saga.events-lost",
+                SagaDesk.TOPIC,
+                Map.of(),
+                Map.of("fromOffset", from, "toOffset", to)));
+    batch.afterwards(() -> {
+      figures.setAside.add(to - from);
+      LOG.error(
+          "the retention has deleted {} starts of sagas or answers before they were read. Commands are sent again; starts are lost",
+          to - from);
+    });
+  }
+
+  private void take(SagaBatch batch, Message message) {
+    Event event;
+    try {
+      event = EventReader.read(message.body(), message.systemFlag());
+    } catch (IllegalArgumentException e) {
+      setAside(batch, message, String.valueOf(e.getMessage()));
+      return;
+    }
+    Optional<Saga> saga = batch.saga(event.sagaId());
+    switch (event) {
+      case Event.Start start ->
+          batch.add(
+              saga.map(it -> batch.turn(it).startAgain(start))
+                  .orElseGet(() -> Turn.start(start, secretOf(message, start), nowMs())));
+      case Event.Answer answer ->
+          saga.filter(answer.token()::isOf)
+              .ifPresentOrElse(
+                  it -> batch.add(batch.turn(it).answer(answer)),
+                  () -> setAside(batch, message, "no saga of this broker has its token"));
+    }
+  }
+
+  /** The same if a restored store reads the start again, so that services know their steps. */
+  private String secretOf(Message message, Event.Start start) {
+    return Digests.of(
+        Objects.requireNonNull(secret),
+        start.sagaId(),
+        message.uniqueKey().orElse(""),
+        Long.toString(message.bornTimeMs()));
+  }
+
+  private void setAside(SagaBatch batch, Message message, String why) {
+    long offset = message.queueOffset();
+    batch.afterwards(() -> {
+      figures.setAside.increment();
+      long count = figures.setAside.sum();
+      if (count <= ROWS_AT_ONCE || Long.bitCount(count) == 1) { // a flood must not fill the log
+        LOG.warn(
+            "the message at offset {} of topic {} has no effect: {}",
+            offset,
+            SagaDesk.TOPIC,
+            why.replaceAll("\\p{Cntrl}", " "));
+      }
+    });
+  }
+
+  private boolean fire(SagaBatch batch) {
+    long nowMs = nowMs();
+    if (nextTimerMs > nowMs) {
+      return false;
+    }
+    List<SagaTables.Dated> timers = tables.timers(nextTimerMs, ROWS_AT_ONCE);
+    boolean fired = false;
+    for (SagaTables.Dated timer : timers) {
+      nextTimerMs = timer.atMs();
+      if (timer.atMs() > nowMs || batch.isFull()) {
+        return fired;
+      }
+      batch.add(new Mutation.Delete(SagaTables.TIMERS, timer.key()));
+      batch.saga(timer.id()).ifPresent(saga -> batch.add(batch.turn(saga).tick()));
+      fired = true;
+    }
+    if (timers.size() < ROWS_AT_ONCE) {
+      nextTimerMs = Saga.NEVER;
+    }
+    return fired;
+  }
+
+  /** Deletes the sagas that ended before; blocks. */
+  public void forget(long beforeMs) {
+    for (SagaStatus status : List.of(SagaStatus.COMPLETE, SagaStatus.UNDONE)) {
+      Optional<Bytes> after =
+          Optional.of(SagaTables.listKey(status, Math.max(0, beforeMs - 1), ""));
+      boolean more = figures.progress.count(status) > 0;
+      while (more && !closed) {
+        more =
+            write(batch -> {
+              List<SagaTables.Dated> old = tables.listed(status, after, ROWS_AT_ONCE);
+              old.stream()
+                  .takeWhile(_ -> !batch.isFull())
+                  .forEach(line -> batch.forget(status, line));
+              return !old.isEmpty();
+            });
+      }
+    }
+  }
+
+  /** Adds the figures; those that the store does not give are left out. */
+  public void addTo(Map<String, Long> statistics) {
+    figures.addTo(statistics);
+    try {
+      figures.addWaiting(statistics, world.storage(), nowMs());
+    } catch (StorageException e) {
+      // The store's health tells why.
+      world.counters().backgroundErrors.increment();
+    }
+  }
+
+  private long nowMs() {
+    return world.background().time().nowMs();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}

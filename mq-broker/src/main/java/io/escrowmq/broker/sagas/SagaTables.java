@@ -1,0 +1,146 @@
+package io.escrowmq.broker.sagas;
+
+import io.escrowmq.broker.runtime.RowFields;
+import io.escrowmq.saga.coordinator.Payloads;
+import io.escrowmq.saga.coordinator.Saga;
+import io.escrowmq.saga.coordinator.SagaRow;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The rows of sagas ({@code docs/formats/sagas.md}). Thread-safe; blocks. */
+record SagaTables(Tables tables) implements Payloads {
+  static final QueueId EVENTS = new QueueId(SagaDesk.TOPIC, 0);
+  static final String SAGAS = "saga";
+  static final String PAYLOADS = "saga-payload";
+  static final String TIMERS = "saga-timer";
+  static final String LIST = "saga-list";
+
+  private static final String ENGINE = "saga-engine";
+  private static final Bytes PROGRESS = Bytes.utf8("progress");
+  private static final int VERSION = 1;
+  private static final RowFields SAGA_ROW = new RowFields("saga");
+  private static final RowFields PROGRESS_ROW = new RowFields("progress of sagas");
+  private static final int TIME_DIGITS = 16;
+
+  /**
+   * How far the engine is.
+   *
+   * @param offset of the next event
+   * @param counts of the sagas that are kept
+   */
+  record Progress(long offset, Map<SagaStatus, Long> counts) {
+    static final Progress NONE = new Progress(0, Map.of());
+
+    long count(SagaStatus status) {
+      return counts.getOrDefault(status, 0L);
+    }
+  }
+
+  /** A saga at a time: a timer, or a line of the list. */
+  record Dated(long atMs, String id, Bytes key) {}
+
+  Optional<Saga> saga(String id) {
+    return tables.get(SAGAS, Bytes.utf8(id)).map(row -> SAGA_ROW.read(row, SagaRow::read));
+  }
+
+  static Mutation.Put put(Saga saga) {
+    return new Mutation.Put(
+        SAGAS, Bytes.utf8(saga.id()), SAGA_ROW.write(out -> SagaRow.write(saga, out)));
+  }
+
+  @Override
+  public Optional<String> find(String key) {
+    return tables.get(PAYLOADS, Bytes.utf8(key)).map(row -> row.value().asUtf8());
+  }
+
+  Progress progress() {
+    return tables
+        .get(ENGINE, PROGRESS)
+        .map(row -> PROGRESS_ROW.read(row, SagaTables::progress))
+        .orElse(Progress.NONE);
+  }
+
+  private static Progress progress(DataInputStream in) throws IOException {
+    RowFields.requireKnown(PROGRESS_ROW.what(), in.readUnsignedByte(), VERSION);
+    long offset = in.readLong();
+    Map<SagaStatus, Long> counts = new EnumMap<>(SagaStatus.class);
+    for (int left = in.readUnsignedByte(); left > 0; left--) {
+      counts.put(SagaStatus.valueOf(in.readUTF()), in.readLong());
+    }
+    return new Progress(offset, counts);
+  }
+
+  static Mutation.Put put(Progress progress) {
+    return new Mutation.Put(
+        ENGINE,
+        PROGRESS,
+        PROGRESS_ROW.write(out -> {
+          out.writeByte(VERSION);
+          out.writeLong(progress.offset());
+          out.writeByte(progress.counts().size());
+          for (Map.Entry<SagaStatus, Long> count : progress.counts().entrySet()) {
+            out.writeUTF(count.getKey().name());
+            out.writeLong(count.getValue());
+          }
+        }));
+  }
+
+  /** Changes nothing. Once it has its receipt, no earlier write can still happen. */
+  static WriteBatch barrier() {
+    return WriteBatch.of(new Mutation.Delete(ENGINE, Bytes.utf8("nothing")));
+  }
+
+  static Bytes timerKey(long atMs, String id) {
+    return Bytes.utf8(HexFormat.of().toHexDigits(atMs) + id);
+  }
+
+  /** In the order of their times, from this one on. */
+  List<Dated> timers(long fromMs, int limit) {
+    return tables.scan(TIMERS, Bytes.EMPTY, Optional.of(timerKey(fromMs, "")), limit).stream()
+        .map(row -> dated(row, 0, false))
+        .toList();
+  }
+
+  /** Open sagas sort oldest first, ended ones newest first. */
+  static Bytes listKey(SagaStatus status, long atMs, String id) {
+    return Bytes.utf8(
+        prefix(status)
+            + HexFormat.of().toHexDigits(status.isOpen() ? atMs : Long.MAX_VALUE - atMs)
+            + id);
+  }
+
+  static Bytes listKey(Saga saga) {
+    return listKey(saga.status(), saga.listedAtMs(), saga.id());
+  }
+
+  List<Dated> listed(SagaStatus status, Optional<Bytes> after, int limit) {
+    String prefix = prefix(status);
+    return tables.scan(LIST, Bytes.utf8(prefix), after, limit).stream()
+        .map(row -> dated(row, prefix.length(), !status.isOpen()))
+        .toList();
+  }
+
+  static String prefix(SagaStatus status) {
+    return status.name() + "/";
+  }
+
+  private static Dated dated(TableRow row, int from, boolean countedDown) {
+    String key = row.key().asUtf8();
+    long time = HexFormat.fromHexDigitsToLong(key, from, from + TIME_DIGITS);
+    return new Dated(
+        countedDown ? Long.MAX_VALUE - time : time, key.substring(from + TIME_DIGITS), row.key());
+  }
+}

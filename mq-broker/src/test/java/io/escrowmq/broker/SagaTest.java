@@ -1,0 +1,364 @@
+package io.escrowmq.broker;
+
+import static io.escrowmq.broker.BrokerFixture.codeOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.saga.coordinator.Digests;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.sagas.SagaDetails;
+import io.escrowmq.spi.protocol.sagas.SagaEntry;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.protocol.sagas.SagaWish;
+import io.escrowmq.spi.protocol.sagas.StepState;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Sagas on a store, with a clock; the test plays their services. */
+final class SagaTest {
+  private static final String STEPS =
+      """
+      {"name":"flight","command":{"to":"Oslo"}},{"name":"hotel","command":2},{"name":"pay","command":3,"pivot":true},{"name":"mail","command":4}\
+      """;
+  private static final Pattern TOKEN = Pattern.compile("\"token\":(\"[^\"]+\")");
+
+  private BrokerFixture fixture = BrokerFixture.withDefaults();
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  private static String startOf(String key, String steps) {
+    return "{\"saga\":\"travel\",\"key\":\"" + key + "\",\"steps\":[" + steps + "]}";
+  }
+
+  private String start(String key) {
+    fixture.send(SagaDesk.TOPIC, startOf(key, STEPS));
+    return Digests.sagaId("travel", key);
+  }
+
+  private List<Message> messages(String topic) {
+    return IntStream.range(0, 8)
+        .mapToObj(queue -> fixture.messages(topic, queue))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** What a step was asked, in order. */
+  private List<String> asked(String step) {
+    return messages(step).stream().map(it -> it.tags().orElseThrow()).toList();
+  }
+
+  private String answerTo(String step, int command, String members) {
+    Matcher token = TOKEN.matcher(SampleMessages.textOf(messages(step).get(command)));
+    assertThat(token.find()).isTrue();
+    return "{\"token\":" + token.group(1) + "," + members + "}";
+  }
+
+  private void answer(String step, String members) {
+    fixture.send(SagaDesk.TOPIC, answerTo(step, messages(step).size() - 1, members));
+  }
+
+  private void done(String... steps) {
+    for (String step : steps) {
+      answer(step, "\"done\":{\"of\":\"" + step + "\"}");
+    }
+  }
+
+  /** In one leap, as for a server that was down. */
+  private void pass(Duration time) {
+    fixture.broker.close();
+    fixture.time.advance(time);
+    fixture.restart();
+    fixture.pass(Duration.ofMillis(300));
+  }
+
+  private SagaDesk desk() {
+    return fixture.broker.operations().sagaDesk();
+  }
+
+  private SagaStatus status(String id) {
+    return desk().find(id).orElseThrow().entry().status();
+  }
+
+  private long figure(String name) {
+    return fixture.broker.statistics().get("sagas-" + name);
+  }
+
+  @Test
+  void eachAnswerReleasesTheNextCommandAcrossRestarts() {
+    String id = start("t-1");
+    for (String step : List.of("flight", "hotel", "pay", "mail")) {
+      assertThat(asked(step)).containsExactly("do");
+      assertThat(figure("running")).isOne();
+      fixture.restart();
+      done(step, step);
+    }
+
+    assertThat(messages("travel-ended"))
+        .map(SampleMessages::textOf)
+        .containsExactly(
+            "{\"saga\":\"travel\",\"key\":\"t-1\",\"complete\":true,\"step\":\"\",\"reason\":\"\"}");
+    assertThat(desk().find(id).orElseThrow().payloads().getFirst())
+        .isEqualTo(new SagaDetails.Payloads("{\"to\":\"Oslo\"}", "{\"of\":\"flight\"}", false));
+    pass(Duration.ofHours(2));
+    assertThat(status(id)).as("its time limits have passed").isEqualTo(SagaStatus.COMPLETE);
+    assertThat(figure("running")).isZero();
+  }
+
+  @Test
+  void aRefusalUndoesTheOthersInReverse() {
+    String id = start("t-1");
+    done("flight", "hotel");
+    answer("pay", "\"refused\":\"no money\"");
+
+    assertThat(List.of(asked("flight"), asked("hotel"), asked("pay")))
+        .containsExactly(List.of("do"), List.of("do", "undo"), List.of("do"));
+    assertThat(SampleMessages.textOf(messages("hotel").getLast()))
+        .contains("\"command\":2,\"answer\":{\"of\":\"hotel\"}");
+    done("hotel", "flight");
+    assertThat(desk().find(id).orElseThrow().entry())
+        .extracting(SagaEntry::status, SagaEntry::cause)
+        .containsExactly(SagaStatus.UNDONE, "pay: no money");
+  }
+
+  @Test
+  void aSilentStepIsUndoneAndASilentPivotIsAsked() {
+    String id = start("t-1");
+    done("flight", "hotel");
+    pass(Duration.ofMinutes(61));
+    assertThat(asked("pay")).containsExactly("do", "settle");
+    assertThat(status(id)).isEqualTo(SagaStatus.RUNNING);
+    assertThat(figure("oldest-ms")).isGreaterThan(3_600_000);
+
+    String silent = start("t-2");
+    pass(Duration.ofMinutes(61));
+    assertThat(status(silent)).isEqualTo(SagaStatus.TURNING_BACK);
+    assertThat(asked("flight")).containsExactlyInAnyOrder("do", "do", "undo");
+  }
+
+  @Test
+  void failuresAreRetriedEverMoreSlowlyUntilTheSagaIsParked() {
+    String id = start("t-1");
+    done("flight", "hotel", "pay");
+    for (long pauseSeconds : new long[] {1, 2, 4, 8, 16, 32, 64, 128, 256, 300}) {
+      int sent = asked("mail").size();
+      answer("mail", "\"refused\":\"counts as a failure\"");
+      answer("mail", "\"failed\":\"the same attempt\"");
+      fixture.pass(Duration.ofSeconds(pauseSeconds).minusMillis(1));
+      assertThat(asked("mail")).hasSize(sent);
+      fixture.pass(Duration.ofMillis(300));
+      assertThat(asked("mail")).hasSize(sent + 1);
+    }
+    assertThat(List.of(figure("failing"), figure("step-failures-total"))).containsExactly(1L, 10L);
+
+    pass(Duration.ofDays(1));
+    assertThat(asked("mail")).as("silence is broken daily").hasSize(12);
+    pass(Duration.ofDays(2));
+    assertThat(status(id)).isEqualTo(SagaStatus.PARKED);
+    assertThat(desk().steer(id, SagaWish.of(SagaWish.Kind.TURN_BACK), "ann", "why not"))
+        .isInstanceOf(SagaDesk.Verdict.Refused.class);
+    assertThat(desk().steer(id, SagaWish.of(SagaWish.Kind.RETRY), "ann", "mended"))
+        .isEqualTo(new SagaDesk.Verdict.Applied(SagaStatus.FAILING));
+    done("mail");
+    assertThat(status(id)).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  @Test
+  void anAnswerThatHasWaitedCountsBeforeATimeLimit() {
+    String id = start("t-1");
+    String answer = answerTo("flight", 0, "\"done\":1");
+    fixture.storage.meanwhile(() ->
+        fixture.storage.failWith(StorageException.retriable("away", "Wait.", new IOException())));
+    fixture.send(SagaDesk.TOPIC, answer);
+    assertThat(figure("events-waiting")).isOne();
+
+    fixture.storage.meanwhile(() -> {});
+    fixture.storage.failWith(null);
+    pass(Duration.ofHours(2));
+    assertThat(status(id)).isEqualTo(SagaStatus.RUNNING);
+    assertThat(asked("hotel")).containsExactly("do");
+  }
+
+  @Test
+  void aTurnThatWasNotWrittenIsTakenAgainOnce() {
+    start("t-1");
+    fixture.storage.meanwhile(() ->
+        fixture.storage.failWith(StorageException.retriable("away", "Wait.", new IOException())));
+    done("flight");
+    fixture.storage.meanwhile(() -> {});
+    fixture.storage.failWith(null);
+    fixture.pass(Duration.ofSeconds(1));
+
+    assertThat(asked("hotel")).containsExactly("do");
+    assertThat(fixture.storage.takeBatches())
+        .filteredOn(it -> it.mutations().size() > 2)
+        .isNotEmpty()
+        .allMatch(it -> it.durability().equals(Optional.of(Durability.DURABLE)));
+  }
+
+  @Test
+  void aKeyHasOneSagaAndAnotherStartIsAConflict() {
+    start("t-1");
+    start("t-1");
+    assertThat(figure("conflicts-total")).isZero();
+    fixture.send(SagaDesk.TOPIC, startOf("t-1", STEPS.replace("Oslo", "Rome")));
+
+    assertThat(asked("flight")).hasSize(1);
+    assertThat(figure("conflicts-total")).isOne();
+  }
+
+  @Test
+  void aServiceCannotAnswerForAnotherStep() {
+    String id = start("t-1");
+    String own = answerTo("flight", 0, "\"done\":1");
+    done("flight");
+    fixture.send(SagaDesk.TOPIC, own.replace("-0-do-", "-1-do-"));
+    fixture.send(SagaDesk.TOPIC, own.replace("-0-do-", "-63-do-"));
+
+    assertThat(figure("events-set-aside-total")).isEqualTo(2);
+    assertThat(desk().find(id).orElseThrow().entry().steps().get(1).state())
+        .isEqualTo(StepState.DOING);
+  }
+
+  @Test
+  void anAnswerByHandGoesOnAndWhatContradictsItIsAConflict() {
+    String id = start("t-1");
+    assertThat(desk().steer(id, new SagaWish(SagaWish.Kind.UNDONE, "flight", ""), "ann", "wrong"))
+        .isInstanceOf(SagaDesk.Verdict.Refused.class);
+    assertThat(
+            codeOf(() ->
+                desk()
+                    .steer(
+                        id,
+                        new SagaWish(SagaWish.Kind.DONE, "flight", "1,\"x\":2"),
+                        "ann",
+                        "typo")))
+        .isEqualTo(ErrorCode.INVALID_PARAMETER);
+    desk().steer(id, new SagaWish(SagaWish.Kind.DONE, "flight", " {} "), "ann", "booked by phone");
+    answer("flight", "\"refused\":\"full\"");
+
+    assertThat(asked("hotel")).containsExactly("do");
+    assertThat(desk().find(id).orElseThrow().notes().getLast().event())
+        .isEqualTo(SagaDetails.Event.CONFLICT);
+    assertThat(
+            fixture.storage.tables().scan(StoredAuditLog.TABLE, Bytes.EMPTY, Optional.empty(), 9))
+        .map(row -> row.value().asUtf8())
+        .satisfiesExactly(
+            it -> assertThat(it).contains("saga.conflict", id),
+            it -> assertThat(it).contains("saga.steer", "ann", "booked by phone", "flight"));
+  }
+
+  @Test
+  void whatCannotBePlayedIsRefusedAtTheDoor() {
+    fixture
+        .broker
+        .topics()
+        .createOrUpdate(new TopicConfig("hotel", 1, 1, TopicConfig.READ, 0, false, Map.of()));
+
+    assertThatThrownBy(() -> start("t-1"))
+        .hasMessageContaining("topic hotel does not accept messages");
+    assertThatThrownBy(() -> fixture.send(SagaDesk.TOPIC, "hello"))
+        .hasMessageContaining("is no JSON");
+    assertThatThrownBy(() ->
+            fixture.send(
+                SagaDesk.TOPIC, startOf("k", "{\"name\":\"EMQ_SYS_TX_AUDIT\",\"command\":1}")))
+        .hasMessageContaining("belongs to the system");
+    assertThatThrownBy(() ->
+            BrokerFixture.get(
+                fixture.broker.sending().sendBatch(Requests.to(SagaDesk.TOPIC).batchOf("{}"))))
+        .hasMessageContaining("a batch cannot");
+    assertThatThrownBy(() -> fixture.broker.topics().delete(SagaDesk.TOPIC))
+        .hasMessageContaining("belongs to the system");
+    assertThat(fixture.messages(SagaDesk.TOPIC, 0)).isEmpty();
+  }
+
+  @Test
+  void theLargestSagaFitsIntoBatches() {
+    String large = "\"" + "x".repeat((256 << 10) - 2) + "\"";
+    String sideBySide =
+        IntStream.range(0, 16)
+            .mapToObj(
+                i -> ",{\"name\":\"c" + i + "\",\"compose\":true,\"together\":" + (i > 0) + "}")
+            .collect(Collectors.joining());
+    fixture.send(
+        SagaDesk.TOPIC,
+        "{\"saga\":\"travel\",\"key\":\"k\",\"input\":"
+            + large
+            + ",\"steps\":[{\"name\":\"a\",\"command\":1},{\"name\":\"b\",\"command\":1},{\"name\":\"c\",\"command\":1}"
+            + sideBySide
+            + "]}");
+    for (String step : List.of("a", "b", "c")) {
+      answer(step, "\"done\":" + large);
+    }
+
+    assertThat(messages("travel-compose"))
+        .hasSize(16)
+        .map(SampleMessages::textOf)
+        .allMatch(it -> it.endsWith("\"tooLarge\":[\"c\"]}"));
+  }
+
+  @Test
+  void listsComeInPagesAndEndedSagasAreForgotten() {
+    List<String> ids = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      fixture.send(
+          SagaDesk.TOPIC,
+          startOf(
+              "t-" + i,
+              "{\"name\":\"a\",\"command\":"
+                  + (i < 2 ? "null" : "1")
+                  + ",\"withinMs\":2592000000}"));
+      fixture.pass(Duration.ofMillis(5));
+    }
+    List<String> keys = new ArrayList<>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      SagaDesk.Page page =
+          desk().list(new SagaDesk.Query(Set.of(SagaStatus.values()), "", "", 2, cursor));
+      page.entries().forEach(it -> keys.add(it.key()));
+      page.entries().forEach(it -> ids.add(it.id()));
+      cursor = page.cursor();
+    } while (cursor.isPresent());
+    assertThat(keys).containsExactly("t-2", "t-3", "t-4", "t-1", "t-0");
+
+    fixture.time.advance(Duration.ofDays(8));
+    fixture.pass(Duration.ofMinutes(2));
+    assertThat(ids)
+        .map(id -> desk().find(id).isPresent())
+        .containsExactly(true, true, true, false, false);
+    assertThat(fixture.storage.tables().scan("saga-list", Bytes.EMPTY, Optional.empty(), 9))
+        .hasSize(3);
+  }
+
+  @Test
+  void aStoreThatAnnouncesNothingIsAsked() {
+    fixture.close();
+    fixture = new BrokerFixture(BrokerSettings.DEFAULT, Set.of());
+    start("t-1");
+    fixture.pass(Duration.ofMillis(50));
+
+    assertThat(asked("flight")).containsExactly("do");
+  }
+}

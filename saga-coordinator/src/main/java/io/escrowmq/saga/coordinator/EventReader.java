@@ -1,0 +1,213 @@
+package io.escrowmq.saga.coordinator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.storage.MessageFormat;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.InflaterInputStream;
+
+/** Reads starts and answers ({@code docs/formats/sagas.md}). Stateless. */
+public final class EventReader {
+  /**
+   * Of a whole message, unpacked. With the bounds below, what one event causes fits into a batch.
+   */
+  private static final int MOST_BYTES = 1 << 20;
+
+  private static final int MOST_PAYLOAD_BYTES = 256 << 10;
+  private static final int MOST_STEPS = 64;
+  private static final int MOST_SIDE_BY_SIDE = 16;
+  private static final int LONGEST_KEY = 255;
+  private static final long USUAL_WITHIN_MS = Duration.ofHours(1).toMillis();
+  private static final long LEAST_WITHIN_MS = 1_000;
+  private static final long MOST_WITHIN_MS = Duration.ofDays(30).toMillis();
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|-]{1,100}");
+  private static final int ZLIB = 0x78;
+  private static final String NULL = "null";
+
+  private EventReader() {}
+
+  /**
+   * Reads the body of a message.
+   *
+   * @param systemFlag says whether it is compressed
+   * @throws IllegalArgumentException with what is wrong
+   */
+  public static Event read(ByteBuffer body, int systemFlag) {
+    String text = text(body, (systemFlag & MessageFormat.FLAG_COMPRESSED) != 0);
+    JsonObject fields = new JsonObject("the message", text);
+    Event event = fields.has("token") ? answer(fields) : start(fields, text);
+    fields.requireAllTaken();
+    return event;
+  }
+
+  /**
+   * What an operator typed as an answer, without blanks around it.
+   *
+   * @throws IllegalArgumentException if it is no JSON
+   */
+  public static String answerByHand(String json) {
+    return JsonObject.single("the answer", json);
+  }
+
+  private static String text(ByteBuffer body, boolean compressed) {
+    ByteBuffer plain = compressed ? unpacked(body) : body.duplicate();
+    if (plain.remaining() > MOST_BYTES) {
+      throw new IllegalArgumentException("the message has more than 1 MiB");
+    }
+    try {
+      String text = UTF_8.newDecoder().decode(plain).toString();
+      return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException("the message is not in UTF-8", e);
+    }
+  }
+
+  private static ByteBuffer unpacked(ByteBuffer body) {
+    byte[] packed = new byte[body.remaining()];
+    body.duplicate().get(packed);
+    if (packed.length == 0 || packed[0] != ZLIB) {
+      throw new IllegalArgumentException("the message is compressed, and not with zlib");
+    }
+    try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(packed))) {
+      return ByteBuffer.wrap(in.readNBytes(MOST_BYTES + 1));
+    } catch (IOException e) {
+      throw new IllegalArgumentException("the message cannot be unpacked", e);
+    }
+  }
+
+  private static Event.Answer answer(JsonObject fields) {
+    Token token =
+        Token.parse(fields.text("token"))
+            .orElseThrow(() -> new IllegalArgumentException("\"token\" is not that of a command"));
+    if (Stream.of("done", "refused", "failed").filter(fields::has).count() != 1) {
+      throw new IllegalArgumentException(
+          "an answer has one of \"done\", \"refused\" and \"failed\"");
+    }
+    if (fields.has("refused")) {
+      return new Event.Answer(
+          token, Event.Result.REFUSED, fields.text("refused"), fields.flag("undo"), "");
+    }
+    if (fields.has("failed")) {
+      return new Event.Answer(token, Event.Result.FAILED, fields.text("failed"), false, "");
+    }
+    String step = token.action() == Action.COMPOSE ? name(fields, "step") : "";
+    return new Event.Answer(
+        token, Event.Result.DONE, payload(fields, "done"), fields.flag("confirm"), step);
+  }
+
+  private static Event.Start start(JsonObject fields, String text) {
+    String saga = name(fields, "saga");
+    String key = fields.text("key");
+    if (key.isEmpty()
+        || key.length() > LONGEST_KEY
+        || key.codePoints().anyMatch(EventReader::isNoLetter)) {
+      throw new IllegalArgumentException(
+          "\"key\" has 1 to " + LONGEST_KEY + " characters, and no control characters");
+    }
+    List<StepPlan> steps = new ArrayList<>();
+    Map<String, String> commands = new HashMap<>();
+    for (String item : fields.items("steps", MOST_STEPS)) {
+      steps.add(step(new JsonObject("step " + (steps.size() + 1), item), steps, commands));
+    }
+    if (steps.isEmpty()) {
+      throw new IllegalArgumentException("a saga has one step at least");
+    }
+    for (String own : List.of(Letters.endTopic(saga), Letters.composeTopic(saga), SagaDesk.TOPIC)) {
+      if (steps.stream().anyMatch(step -> step.name().equals(own))) {
+        throw new IllegalArgumentException("no step of this saga can be called " + own);
+      }
+    }
+    return new Event.Start(
+        saga,
+        key,
+        List.copyOf(steps),
+        Map.copyOf(commands),
+        payload(fields, "input"),
+        Digests.of(text.strip()));
+  }
+
+  /** Half a pair has no bytes in UTF-8: two keys would be one. */
+  private static boolean isNoLetter(int codePoint) {
+    return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
+  }
+
+  private static StepPlan step(
+      JsonObject fields, List<StepPlan> before, Map<String, String> commands) {
+    String name = name(fields, "name");
+    if (before.stream().anyMatch(other -> other.name().equals(name))) {
+      throw new IllegalArgumentException("two steps are called " + name);
+    }
+    boolean composed = fields.flag("compose");
+    if (composed == fields.has("command")) {
+      throw new IllegalArgumentException(
+          "step " + name + " has either a \"command\" or \"compose\":true");
+    }
+    String command = payload(fields, "command");
+    if (!command.equals(NULL)) {
+      commands.put(name, command);
+    }
+    StepPlan.Place place = place(name, fields.flag("pivot"), before);
+    int stage =
+        fields.flag("together")
+            ? sharedStage(name, place, before)
+            : before.isEmpty() ? 0 : before.getLast().stage() + 1;
+    long withinMs = fields.number("withinMs", USUAL_WITHIN_MS, LEAST_WITHIN_MS, MOST_WITHIN_MS);
+    fields.requireAllTaken();
+    return new StepPlan(name, stage, place, composed, withinMs);
+  }
+
+  private static StepPlan.Place place(String name, boolean pivot, List<StepPlan> before) {
+    boolean past = !before.isEmpty() && before.getLast().place() != StepPlan.Place.BEFORE_PIVOT;
+    if (past && pivot) {
+      throw new IllegalArgumentException("step " + name + " is a second pivot");
+    }
+    if (past) {
+      return StepPlan.Place.AFTER_PIVOT;
+    }
+    return pivot ? StepPlan.Place.PIVOT : StepPlan.Place.BEFORE_PIVOT;
+  }
+
+  private static int sharedStage(String name, StepPlan.Place place, List<StepPlan> before) {
+    if (before.isEmpty() || before.getLast().place() != place) {
+      throw new IllegalArgumentException(
+          "step "
+              + name
+              + " cannot run together with the one before: there is none, or one of them is the pivot");
+    }
+    int stage = before.getLast().stage();
+    if (before.stream().filter(other -> other.stage() == stage).count() == MOST_SIDE_BY_SIDE) {
+      throw new IllegalArgumentException(
+          "more than " + MOST_SIDE_BY_SIDE + " steps run side by side");
+    }
+    return stage;
+  }
+
+  private static String name(JsonObject fields, String member) {
+    String name = fields.text(member);
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "\"" + member + "\" has 1 to 100 characters of a-z, A-Z, 0-9, -, _ and |");
+    }
+    return name;
+  }
+
+  private static String payload(JsonObject fields, String member) {
+    String json = fields.raw(member).orElse(NULL);
+    if (json.getBytes(UTF_8).length > MOST_PAYLOAD_BYTES) {
+      throw new IllegalArgumentException("\"" + member + "\" has more than 256 KiB");
+    }
+    return json;
+  }
+}

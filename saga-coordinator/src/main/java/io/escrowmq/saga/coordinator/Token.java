@@ -1,0 +1,52 @@
+package io.escrowmq.saga.coordinator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Says what an answer is to. Only who got the command knows it.
+ *
+ * @param step its number in the saga
+ * @param proof made of the saga's secret
+ */
+public record Token(String sagaId, int step, Action action, String proof) {
+  private static final Pattern FORM =
+      Pattern.compile(
+          "([0-9a-f]{32})-([0-9]{1,2})-(compose|do|settle|confirm|undo)-([0-9a-f]{32})");
+
+  static Token of(Saga saga, int step, Action action) {
+    return new Token(
+        saga.id(),
+        step,
+        action,
+        Digests.of(saga.origin.secret(), action.word(), Integer.toString(step)));
+  }
+
+  static Optional<Token> parse(String text) {
+    Matcher parts = FORM.matcher(text);
+    return parts.matches()
+        ? Optional.of(
+            new Token(
+                parts.group(1),
+                Integer.parseInt(parts.group(2)),
+                Action.valueOf(parts.group(3).toUpperCase(Locale.ROOT)),
+                parts.group(4)))
+        : Optional.empty();
+  }
+
+  /** False also for the token of an earlier saga with the same name and key. */
+  public boolean isOf(Saga saga) {
+    return step < saga.steps.size()
+        && MessageDigest.isEqual(
+            of(saga, step, action).proof.getBytes(UTF_8), proof.getBytes(UTF_8));
+  }
+
+  String text() {
+    return sagaId + "-" + step + "-" + action.word() + "-" + proof;
+  }
+}

@@ -1,0 +1,75 @@
+package io.escrowmq.saga.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.protocol.sagas.SagaWish;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class SagaRowTest {
+  /** The saga of {@link #proposed}, as the first format has it. It has to be read for ever. */
+  private static final String FORMAT_1 =
+      "AQAgMzNlOWU3NGNjYTA5YWQwZmJmOGJlYjM1Y2IyNWI4ODUAAXMAAWsABnNlY3JldAAgOWU3MjUwYzdhNjM5"
+          + "MjE5NTE3MGFhM2Y0ZmQzM2Q0OGEAAAAAAAAD6AIAAWEAAAxCRUZPUkVfUElWT1QAAAAAAAA27oAABURPSU5H"
+          + "AAAAAAAAA+gAAAAAAAALuAAAAAEBAAdSRVNUSU5HAAFiAQAFUElWT1QAAAAAAAA27oAAB1dBSVRJTkcAAAAA"
+          + "AAAAAAAAAAAAAAAAAAAAAAAABURPSU5HAAAAAAAAAAAAAAAAAAAAAAAAC7gABAAAAAAAAAPoAAdTVEFSVEVE"
+          + "AAAAAAAAAAAAAAPoAARTRU5UAAFhAAJkbwAAAAAAAAfQAAZGQUlMRUQAAWEABGRvd24AAAAAAAAJxAAIUFJP"
+          + "UE9TRUQAAWEAF2EgZG9uZSBieSBhbm46IHRpY2tldCA3AQAERE9ORQABYQACe30AA2FubgAIdGlja2V0IDcA"
+          + "AAAAAAAJxAAAAAAAAPQk";
+
+  private static Saga proposed() {
+    Event start =
+        EventReaderTest.read(
+            """
+            {"saga":"s","key":"k","steps":[{"name":"a","command":1},{"name":"b","command":2,"pivot":true}]}\
+            """);
+    Turn.Effects first = Turn.start((Event.Start) start, "secret", 1_000);
+    Saga saga = first.saga();
+    Payloads payloads = key -> Optional.ofNullable(first.payloads().get(key));
+    var _ =
+        new Turn(saga, payloads, 2_000)
+            .answer(
+                new Event.Answer(
+                    Token.of(saga, 0, Action.DO), Event.Result.FAILED, "down", false, ""));
+    var _ =
+        new Steering(new Turn(saga, payloads, 2_500), Optional.of(Duration.ofMinutes(1)))
+            .steer(new SagaWish(SagaWish.Kind.DONE, "a", "{}"), "ann", "ticket 7");
+    return saga;
+  }
+
+  private static Saga read(byte[] row) throws IOException {
+    return SagaRow.read(new DataInputStream(new ByteArrayInputStream(row)));
+  }
+
+  @Test
+  void aSagaOfTheFirstFormatGoesOn() throws IOException {
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    SagaRow.write(proposed(), new DataOutputStream(written));
+    assertThat(Base64.getEncoder().encodeToString(written.toByteArray())).isEqualTo(FORMAT_1);
+
+    Saga saga = read(Base64.getDecoder().decode(FORMAT_1));
+    assertThat(saga).usingRecursiveComparison().isEqualTo(proposed());
+    assertThat(new Turn(saga, _ -> Optional.of("1"), 3_000).tick().letters())
+        .singleElement()
+        .extracting(Letters.Letter::body)
+        .isEqualTo(
+"""
+{"saga":"s","key":"k","step":"a","id":"b07f7593cd1024844ca3919afddf9277",\
+"action":"do","place":"before-pivot",\
+"token":"33e9e74cca09ad0fbf8beb35cb25b885-0-do-9a1de1fd6d9b386d9e8ee8e166186144","command":1}\
+""");
+  }
+
+  @Test
+  void aNewerFormatIsRefused() {
+    assertThatThrownBy(() -> read(new byte[] {2})).hasMessageContaining("newer server");
+  }
+}

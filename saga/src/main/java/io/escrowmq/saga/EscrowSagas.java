@@ -1,0 +1,138 @@
+package io.escrowmq.saga;
+
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Subscription;
+import io.escrowmq.light.Transaction;
+import io.escrowmq.light.Wire;
+import java.time.Duration;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts sagas and serves their steps, over a client. What is served ends with its {@link
+ * Subscription}, or with the client. Thread-safe.
+ *
+ * <pre>{@code
+ * EscrowSagas sagas = new EscrowSagas(client, json);
+ * sagas.serve(Step.of("book-hotel", RoomOrder.class, Room.class, hotels::book).undo(hotels::giveBack), database);
+ * sagas.start(travel, "t-1", trip);
+ * }</pre>
+ */
+public final class EscrowSagas {
+  private static final Logger log = LoggerFactory.getLogger(EscrowSagas.class);
+
+  /** For a command whose answer no server took. */
+  private static final Duration[] PAUSES = {
+    Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30)
+  };
+
+  private final EscrowClient client;
+  private final Payloads payloads;
+
+  @FunctionalInterface
+  private interface Service {
+    Answer answer(Members command) throws Exception;
+  }
+
+  /** Connects to nobody by itself. */
+  public EscrowSagas(EscrowClient client, SagaJson json) {
+    this.client = client;
+    this.payloads = new Payloads(json);
+  }
+
+  /**
+   * Starts a saga, and returns when its start is stored. May be repeated: a name and a key have one
+   * saga until 7 days after its end.
+   *
+   * @throws ClientException as {@link EscrowClient#send}
+   */
+  public <T> void start(Saga<T> saga, String key, T input) {
+    // By the ordering key a repetition comes to the broker that knows the first start.
+    client.send(startOf(saga, key, input).orderedBy(key));
+  }
+
+  /**
+   * Starts a saga exactly if a transaction commits.
+   *
+   * @throws ClientException as {@link Transaction#send}
+   */
+  public <T> void start(Transaction transaction, Saga<T> saga, String key, T input) {
+    transaction.send(startOf(saga, key, input));
+  }
+
+  private <T> Outgoing startOf(Saga<T> saga, String key, T input) {
+    return Outgoing.to(Saga.TOPIC, saga.startOf(key, input, payloads.json()));
+  }
+
+  /**
+   * Runs a saga's functions with two parameters when the server asks. Its topic and its group are
+   * {@code NAME-compose}.
+   */
+  public Subscription serve(Saga<?> saga) {
+    String topic = saga.name() + "-compose";
+    return serve(Listening.to(topic, topic), request -> saga.compose(request, payloads));
+  }
+
+  /**
+   * Serves a step whose effects happen once, by a row in the table {@code escrow_step}. All that
+   * serve it need the same database. Its topic and its group have the step's name.
+   *
+   * @throws IllegalArgumentException if it does not say how it is undone
+   */
+  public Subscription serve(Step<?, ?> step, DataSource database) {
+    return serve(step, LocalTransactions.of(database));
+  }
+
+  /** The same with the transactions of a framework. */
+  public Subscription serve(Step<?, ?> step, LocalTransactions database) {
+    return serve(new Participant(step, Optional.of(database), payloads));
+  }
+
+  /**
+   * Serves an {@link Step#outside} step without a database. Its provider has to do what the table
+   * would: have one effect for an id, and none for an id that was undone, even if the undo came
+   * first.
+   */
+  public Subscription serve(Step<?, ?> step) {
+    return serve(new Participant(step, Optional.empty(), payloads));
+  }
+
+  private Subscription serve(Participant participant) {
+    Step<?, ?> step = participant.step();
+    return serve(
+        Listening.to(step.name(), step.name()).concurrency(step.threads()), participant::answer);
+  }
+
+  /**
+   * A failure is an answer too: the server counts it and sends the command again. A command is
+   * acknowledged after its answer.
+   */
+  private Subscription serve(Listening listening, Service service) {
+    return client.listen(
+        listening.byQueue().retryAfter(PAUSES),
+        message -> {
+          Members command = Members.of(message.text());
+          Wire.sendBeside(message, Outgoing.to(Saga.TOPIC, answer(service, command).to(command)));
+        });
+  }
+
+  private static Answer answer(Service service, Members command) {
+    try {
+      return service.answer(command);
+    } catch (Exception e) { // whatever the application throws
+      log.warn(
+          "Step {} of saga {} with the key {} failed to {}; the server will ask again",
+          command.text("step"),
+          command.text("saga"),
+          command.text("key"),
+          command.text("action"),
+          e);
+      return Answer.failed(e.toString());
+    }
+  }
+}

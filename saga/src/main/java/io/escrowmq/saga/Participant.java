@@ -1,0 +1,146 @@
+package io.escrowmq.saga;
+
+import io.escrowmq.inbox.Fence;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * Answers the commands of one step, which may come again, late and in any order. Nothing is
+ * answered that is not committed. Thread-safe.
+ *
+ * @param database empty for a step that is idempotent by itself
+ */
+record Participant(Step<?, ?> step, Optional<LocalTransactions> database, Payloads payloads) {
+  private static final Fence FENCE = Fence.create();
+  private static final Fence.Row CLOSED =
+      new Fence.Row(Fence.State.CLOSED, Answer.reason("closed before it was done"));
+
+  Participant {
+    step.check(database.isPresent());
+  }
+
+  Answer answer(Members command) throws Exception {
+    String action = command.text("action");
+    return switch (action) {
+      case "do", "settle" -> forward(command, action.equals("settle"));
+      case "undo", "confirm" -> follow(command, action.equals("undo"));
+      default -> Answer.failed("this instance does not know the action " + action);
+    };
+  }
+
+  private Answer forward(Members command, boolean settling) throws Exception {
+    try {
+      return database.isEmpty()
+          ? Answer.done(step.run(command, null, payloads), step.wantsConfirmation())
+          : fenced(database.get(), command, settling);
+    } catch (StepRefused refusal) {
+      if (command.text("place").equals("after-pivot")) {
+        throw refusal;
+      }
+      return refuse(command, Answer.reason(String.valueOf(refusal.getMessage())));
+    }
+  }
+
+  private Answer fenced(LocalTransactions transactions, Members command, boolean settling)
+      throws Exception {
+    String id = command.text("id");
+    if (step.isOutside() && !settling) {
+      transactions.run(connection ->
+          writeIfNew(connection, id, new Fence.Row(Fence.State.BEGUN, Payloads.NULL)));
+    }
+    return told(
+        transactions.run(connection -> {
+          Fence.Row row = FENCE.lock(connection, id);
+          if (row.state() != Fence.State.NEW && row.state() != Fence.State.BEGUN) {
+            return row;
+          }
+          Fence.Row next =
+              settling && row.state() == Fence.State.NEW
+                  ? CLOSED
+                  : new Fence.Row(Fence.State.DONE, step.run(command, connection, payloads));
+          FENCE.write(connection, id, next);
+          return next;
+        }));
+  }
+
+  /**
+   * Written before it is told, or a second delivery could still succeed. If one was quicker, its
+   * row answers.
+   */
+  private Answer refuse(Members command, String reason) throws Exception {
+    if (database.isEmpty()) {
+      return Answer.refused(reason, true);
+    }
+    Fence.Row row =
+        database
+            .get()
+            .run(connection ->
+                writeIfNew(
+                    connection, command.text("id"), new Fence.Row(Fence.State.CLOSED, reason)));
+    return row.state() == Fence.State.BEGUN ? Answer.refused(reason, true) : told(row);
+  }
+
+  private static Fence.Row writeIfNew(Connection connection, String id, Fence.Row wanted)
+      throws SQLException {
+    Fence.Row row = FENCE.lock(connection, id);
+    if (row.state() != Fence.State.NEW) {
+      return row;
+    }
+    FENCE.write(connection, id, wanted);
+    return wanted;
+  }
+
+  private Answer told(Fence.Row row) {
+    return row.state() == Fence.State.CLOSED
+        ? Answer.refused(row.answer(), false)
+        : Answer.done(row.answer(), step.wantsConfirmation());
+  }
+
+  private Answer follow(Members command, boolean undoing) throws Exception {
+    if (database.isEmpty()) {
+      step.follow(
+          command, command.has("answer") ? command.json("answer") : Payloads.NULL, null, payloads);
+      return Answer.DONE;
+    }
+    return database
+        .get()
+        .run(connection -> {
+          String id = command.text("id");
+          Fence.Row row = FENCE.lock(connection, id);
+          if (row.state() != (undoing ? Fence.State.CLOSED : Fence.State.CONFIRMED)) {
+            if (hasEffect(command, row.state(), undoing)) {
+              step.follow(command, row.answer(), connection, payloads);
+            }
+            FENCE.write(
+                connection,
+                id,
+                undoing ? CLOSED : new Fence.Row(Fence.State.CONFIRMED, row.answer()));
+          }
+          return Answer.DONE;
+        });
+  }
+
+  /**
+   * Whether there is something to undo or confirm; throws if row and command contradict each other.
+   */
+  private boolean hasEffect(Members command, Fence.State state, boolean undoing) {
+    if (state == Fence.State.NEW && command.has("answer")) {
+      throw new IllegalStateException(
+          "step "
+              + step.name()
+              + " was done, and this database has no row of it: another service with another database serves it too, or escrow_step was cleaned too early");
+    }
+    boolean fits = state == Fence.State.DONE || (undoing && state != Fence.State.CONFIRMED);
+    if (!fits) {
+      throw new IllegalStateException(
+          "step "
+              + step.name()
+              + " is "
+              + state
+              + " in this database, and is asked to "
+              + command.text("action"));
+    }
+    return state != Fence.State.NEW;
+  }
+}

@@ -1,0 +1,37 @@
+package io.escrowmq.saga;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.reflect.Type;
+import org.jspecify.annotations.Nullable;
+
+/** The application's JSON, with what all its callers need. */
+record Payloads(SagaJson json) {
+  static final String NULL = "null";
+
+  private static final int MOST_BYTES = 256 << 10;
+
+  String write(String what, @Nullable Object value) {
+    String text;
+    try {
+      text = value == null ? NULL : json.write(value);
+    } catch (Exception e) { // whatever the application's library throws
+      throw new IllegalArgumentException(what + " cannot be written as JSON: " + e.getMessage(), e);
+    }
+    int bytes = text.getBytes(UTF_8).length;
+    if (bytes > MOST_BYTES) {
+      throw new IllegalArgumentException(
+          what + " has " + bytes + " bytes, the limit is 256 KiB: send a reference to it");
+    }
+    return text;
+  }
+
+  @Nullable Object read(String what, String text, Type type) {
+    try {
+      return text.equals(NULL) ? null : json.read(text, type);
+    } catch (Exception e) { // as above
+      throw new IllegalArgumentException(
+          what + " is no " + type.getTypeName() + ": " + e.getMessage(), e);
+    }
+  }
+}

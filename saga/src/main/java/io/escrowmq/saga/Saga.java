@@ -1,0 +1,255 @@
+package io.escrowmq.saga;
+
+import io.escrowmq.light.internal.Json;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of a saga. The server sends each command to the topic with its step's name; when one is
+ * refused, it has the others undone, last first. Immutable: each method returns another one.
+ *
+ * <pre>{@code
+ * Saga.of("travel", Trip.class)
+ *     .step("book-flight", trip -> new SeatOrder(trip.flight()))
+ *     .pivot("take-payment", (trip, done) -> new Payment(trip.card(), done.get("book-flight", Seat.class).cents()));
+ * }</pre>
+ *
+ * <p>A function with one parameter runs at the start. One with two runs when its turn comes, in any
+ * instance of the application, and perhaps more than once. A command that is null leaves its step
+ * out. Methods throw {@link IllegalArgumentException} for what no saga can be.
+ *
+ * @param <T> what it is started with
+ */
+public final class Saga<T> {
+  /** Takes starts and answers. */
+  public static final String TOPIC = "EMQ_SAGA";
+
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|-]{1,100}");
+  private static final int MOST_STEPS = 64;
+  private static final int LONGEST_KEY = 255;
+
+  private final String name;
+  private final Class<T> input;
+  private final List<Part<T>> steps;
+  private final Map<String, BiFunction<T, Done, ? extends @Nullable Object>> later;
+
+  private enum Place {
+    NEXT,
+    TOGETHER,
+    PIVOT
+  }
+
+  /** A step; without a function if it has one of the later ones. */
+  private record Part<T>(
+      String name,
+      Place place,
+      @Nullable Function<T, ? extends @Nullable Object> atStart,
+      @Nullable Duration within) {}
+
+  private Saga(
+      String name,
+      Class<T> input,
+      List<Part<T>> steps,
+      Map<String, BiFunction<T, Done, ? extends @Nullable Object>> later) {
+    this.name = name;
+    this.input = input;
+    this.steps = List.copyOf(steps);
+    this.later = Map.copyOf(later);
+  }
+
+  /**
+   * One without steps.
+   *
+   * @param name up to 100 characters of a-z, A-Z, 0-9, -, _ and |, as those of steps
+   */
+  public static <T> Saga<T> of(String name, Class<T> input) {
+    return new Saga<>(checked(name), input, List.of(), Map.of());
+  }
+
+  static String checked(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "'"
+              + name
+              + "' is no name of a saga or step: use 1 to 100 characters of a-z, A-Z, 0-9, -, _ and |");
+    }
+    return name;
+  }
+
+  /** With a step that begins when those before it are done. */
+  public Saga<T> step(String step, Function<T, ? extends @Nullable Object> command) {
+    return with(step, Place.NEXT, command);
+  }
+
+  /** The same, with a command that is made of their answers. */
+  public Saga<T> step(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
+    return with(step, Place.NEXT, null).retired(step, command);
+  }
+
+  /** With a step that runs side by side with the one before; up to 16 do. */
+  public Saga<T> together(String step, Function<T, ? extends @Nullable Object> command) {
+    return with(step, Place.TOGETHER, command);
+  }
+
+  /** The same, with a command that is made of earlier answers. */
+  public Saga<T> together(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
+    return with(step, Place.TOGETHER, null).retired(step, command);
+  }
+
+  /**
+   * With the step that decides: once it is done, nothing is undone, and later steps are tried until
+   * they succeed.
+   */
+  public Saga<T> pivot(String step, Function<T, ? extends @Nullable Object> command) {
+    return with(step, Place.PIVOT, command);
+  }
+
+  /** The same, with a command that is made of earlier answers. */
+  public Saga<T> pivot(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
+    return with(step, Place.PIVOT, null).retired(step, command);
+  }
+
+  /**
+   * How long the last step may take, waiting and retries included: 1 s to 30 days; an hour unless
+   * this is said. Then the saga turns back, or the pivot is asked for its last word.
+   */
+  public Saga<T> within(Duration limit) {
+    if (steps.isEmpty()
+        || steps.subList(0, steps.size() - 1).stream().anyMatch(it -> it.place() == Place.PIVOT)) {
+      throw new IllegalArgumentException(
+          "a time limit follows its step, and steps after the pivot have none");
+    }
+    if (limit.compareTo(Duration.ofSeconds(1)) < 0 || limit.compareTo(Duration.ofDays(30)) > 0) {
+      throw new IllegalArgumentException("a time limit is 1 s to 30 days, not " + limit);
+    }
+    List<Part<T>> all = new ArrayList<>(steps);
+    Part<T> last = all.remove(all.size() - 1);
+    all.add(new Part<>(last.name(), last.place(), last.atStart(), limit));
+    return new Saga<>(name, input, all, later);
+  }
+
+  /** Keeps the function of a step that new sagas no longer have, for those that began with it. */
+  public Saga<T> retired(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
+    Map<String, BiFunction<T, Done, ? extends @Nullable Object>> all = new HashMap<>(later);
+    if (all.put(checked(step), command) != null) {
+      throw twice(step);
+    }
+    return new Saga<>(name, input, steps, all);
+  }
+
+  private Saga<T> with(
+      String step, Place place, @Nullable Function<T, ? extends @Nullable Object> atStart) {
+    if (steps.stream().anyMatch(it -> it.name().equals(step))) {
+      throw twice(step);
+    }
+    if (steps.size() == MOST_STEPS || !fits(place)) {
+      throw new IllegalArgumentException(
+          "saga %s cannot have the step %s there: it has up to %s steps and one pivot, which runs alone; the first step has nothing to run together with"
+              .formatted(name, step, MOST_STEPS));
+    }
+    List<Part<T>> all = new ArrayList<>(steps);
+    all.add(new Part<>(checked(step), place, atStart, null));
+    return new Saga<>(name, input, all, later);
+  }
+
+  private boolean fits(Place place) {
+    return switch (place) {
+      case NEXT -> true;
+      case TOGETHER -> !steps.isEmpty() && steps.get(steps.size() - 1).place() != Place.PIVOT;
+      case PIVOT -> steps.stream().noneMatch(it -> it.place() == Place.PIVOT);
+    };
+  }
+
+  private IllegalArgumentException twice(String step) {
+    return new IllegalArgumentException("saga " + name + " has two steps called " + step);
+  }
+
+  /** As it was given. */
+  public String name() {
+    return name;
+  }
+
+  /** Where the server sends a {@link SagaEnd} for each of these sagas. */
+  public String endTopic() {
+    return name + "-ended";
+  }
+
+  /** Whether it has functions with two parameters, which the application has to serve. */
+  public boolean composes() {
+    return !later.isEmpty();
+  }
+
+  /**
+   * The body of the message to {@link #TOPIC} that starts one.
+   *
+   * @param key tells it from others with this name: 1 to 255 characters
+   */
+  public String startOf(String key, T value, SagaJson json) {
+    if (steps.isEmpty() || key.isEmpty() || key.length() > LONGEST_KEY) {
+      throw new IllegalArgumentException(
+          "saga " + name + " needs a step, and a key of 1 to " + LONGEST_KEY + " characters");
+    }
+    Payloads payloads = new Payloads(json);
+    StringJoiner all = new StringJoiner(",", "[", "]");
+    steps.forEach(step -> all.add(startOf(step, value, payloads)));
+    String kept =
+        steps.stream().anyMatch(it -> it.atStart() == null)
+            ? ",\"input\":" + payloads.write("the input of " + name, value)
+            : "";
+    return "{\"saga\":"
+        + Json.quote(name)
+        + ",\"key\":"
+        + Json.quote(key)
+        + kept
+        + ",\"steps\":"
+        + all
+        + "}";
+  }
+
+  private String startOf(Part<T> step, T value, Payloads payloads) {
+    String command =
+        step.atStart() == null
+            ? ",\"compose\":true"
+            : ",\"command\":"
+                + payloads.write("the command of " + step.name(), step.atStart().apply(value));
+    String place =
+        switch (step.place()) {
+          case NEXT -> "";
+          case TOGETHER -> ",\"together\":true";
+          case PIVOT -> ",\"pivot\":true";
+        };
+    String within = step.within() == null ? "" : ",\"withinMs\":" + step.within().toMillis();
+    return "{\"name\":" + Json.quote(step.name()) + command + place + within + "}";
+  }
+
+  /** The command that the server asks for. */
+  Answer compose(Members request, Payloads payloads) {
+    String step = request.text("step");
+    BiFunction<T, Done, ? extends @Nullable Object> function = later.get(step);
+    if (function == null) {
+      return Answer.failed(
+          "this instance has no function for step "
+              + step
+              + " of saga "
+              + name
+              + ": keep it with retired(..) while sagas need it");
+    }
+    try {
+      T value = Types.cast(payloads.read("the input of " + name, request.json("input"), input));
+      return Answer.composed(
+          step,
+          payloads.write(
+              "the command of " + step, function.apply(value, new Done(request, payloads))));
+    } catch (StepRefused refusal) {
+      return Answer.refused(Answer.reason(String.valueOf(refusal.getMessage())), false);
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package io.escrowmq.saga;
+
+import java.lang.reflect.Type;
+import java.sql.Connection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a service does for a step, and how it takes that back. Immutable: each method returns
+ * another one. Before it is served, it has to say one of {@link #undo}, {@link #nothingToUndo} and
+ * {@link #cannotBeUndone}.
+ *
+ * @param <C> its command
+ * @param <A> its answer
+ */
+public final class Step<C, A> {
+  private static final int MOST_THREADS = 1_024;
+
+  private final Doing<C, A> doing;
+  private final Undoing undoing;
+  private final @Nullable Sequel<C, A> undo;
+  private final @Nullable Sequel<C, A> confirm;
+  private final boolean outside;
+  private final int threads;
+
+  /** Does a step. */
+  @FunctionalInterface
+  public interface Work<C, A> {
+    /**
+     * Has the effect.
+     *
+     * @return for later steps, the undo and the confirmation; may be null
+     * @throws StepRefused to say no for good; anything else to be tried again
+     */
+    @Nullable A on(C command, StepCall call) throws Exception;
+  }
+
+  /** Undoes or confirms a step. It is tried until it succeeds. */
+  @FunctionalInterface
+  public interface Sequel<C, A> {
+    /**
+     * Has the effect.
+     *
+     * @param answer what the step returned. Null in the undo of an {@link #outside} step that has
+     *     not returned
+     */
+    void on(C command, @Nullable A answer, StepCall call) throws Exception;
+  }
+
+  private enum Undoing {
+    NOT_SAID,
+    POSSIBLE,
+    IMPOSSIBLE
+  }
+
+  private record Doing<C, A>(String name, Type command, Type answer, Work<C, A> work) {}
+
+  private Step(
+      Doing<C, A> doing,
+      Undoing undoing,
+      @Nullable Sequel<C, A> undo,
+      @Nullable Sequel<C, A> confirm,
+      boolean outside,
+      int threads) {
+    this.doing = doing;
+    this.undoing = undoing;
+    this.undo = undo;
+    this.confirm = confirm;
+    this.outside = outside;
+    this.threads = threads;
+  }
+
+  /**
+   * A step.
+   *
+   * @param name as in the {@link Saga}; also that of its topic
+   */
+  public static <C, A> Step<C, A> of(
+      String name, Class<C> command, Class<A> answer, Work<C, A> work) {
+    return ofTypes(name, command, answer, work);
+  }
+
+  /** The same for types with parameters, such as {@code List<Seat>}. */
+  public static <C, A> Step<C, A> ofTypes(String name, Type command, Type answer, Work<C, A> work) {
+    return new Step<>(
+        new Doing<>(Saga.checked(name), command, answer, work),
+        Undoing.NOT_SAID,
+        null,
+        null,
+        false,
+        8);
+  }
+
+  /** What takes its effect back. It is not called for a step that never had one. */
+  public Step<C, A> undo(Sequel<C, A> work) {
+    return new Step<>(doing, Undoing.POSSIBLE, work, confirm, outside, threads);
+  }
+
+  /** Its effect may stay when the saga turns back: it only reads, or sends a notice. */
+  public Step<C, A> nothingToUndo() {
+    return undo((command, answer, call) -> {});
+  }
+
+  /** It is the pivot, or comes after it. It refuses a saga that has it elsewhere. */
+  public Step<C, A> cannotBeUndone() {
+    return new Step<>(doing, Undoing.IMPOSSIBLE, null, confirm, outside, threads);
+  }
+
+  /**
+   * Makes it try-confirm-cancel: the step only reserves, and this is called when all steps of the
+   * saga are done.
+   */
+  public Step<C, A> confirm(Sequel<C, A> work) {
+    return new Step<>(doing, undoing, undo, work, outside, threads);
+  }
+
+  /**
+   * Its effect is not in the database, and so may be asked for several times. It gives the provider
+   * {@link StepCall#id} as the idempotency key, and its undo cancels by that id; also after a
+   * refusal, because an earlier attempt may have got through.
+   */
+  public Step<C, A> outside() {
+    return new Step<>(doing, undoing, undo, confirm, true, threads);
+  }
+
+  /** How many commands it works on at a time: 1 to 1,024; 8 unless this is said. */
+  public Step<C, A> concurrency(int count) {
+    if (count < 1 || count > MOST_THREADS) {
+      throw new IllegalArgumentException(
+          "the concurrency is 1 to " + MOST_THREADS + ", not " + count);
+    }
+    return new Step<>(doing, undoing, undo, confirm, outside, count);
+  }
+
+  /** As it was given. */
+  public String name() {
+    return doing.name();
+  }
+
+  void check(boolean hasDatabase) {
+    if (undoing == Undoing.NOT_SAID) {
+      throw new IllegalArgumentException(
+          "step "
+              + name()
+              + " does not say how it is undone: give it an undo, or say that there is nothing to undo, or that it cannot be undone");
+    }
+    if (outside && !canBeUndone()) {
+      throw new IllegalArgumentException(
+          "step "
+              + name()
+              + " has its effect outside, so it needs an undo even as the pivot: an attempt may get through before another one is refused");
+    }
+    if (!hasDatabase && !outside) {
+      throw new IllegalArgumentException(
+          "step "
+              + name()
+              + " has no database, so nothing keeps it from running twice: give it one, or make it idempotent and mark it as outside");
+    }
+  }
+
+  boolean canBeUndone() {
+    return undoing == Undoing.POSSIBLE;
+  }
+
+  boolean wantsConfirmation() {
+    return confirm != null;
+  }
+
+  boolean isOutside() {
+    return outside;
+  }
+
+  int threads() {
+    return threads;
+  }
+
+  /** Does it, and returns its answer as JSON. */
+  String run(Members command, @Nullable Connection connection, Payloads payloads) throws Exception {
+    if (!canBeUndone() && command.text("place").equals("before-pivot")) {
+      throw new StepRefused(
+          "step " + name() + " cannot be undone: make it the pivot, or put it behind that");
+    }
+    return payloads.write(
+        "the answer of " + name(),
+        doing.work().on(commandOf(command, payloads), new StepCall(command, connection)));
+  }
+
+  /** Undoes or confirms it, as the command says. */
+  void follow(Members command, String answer, @Nullable Connection connection, Payloads payloads)
+      throws Exception {
+    String action = command.text("action");
+    Sequel<C, A> sequel = action.equals("undo") ? undo : confirm;
+    if (sequel == null) {
+      throw new IllegalStateException("this instance has no " + action + " for step " + name());
+    }
+    A answered = Types.cast(payloads.read("the answer of " + name(), answer, doing.answer()));
+    sequel.on(commandOf(command, payloads), answered, new StepCall(command, connection));
+  }
+
+  private C commandOf(Members command, Payloads payloads) {
+    return Types.cast(
+        payloads.read("the command of " + name(), command.json("command"), doing.command()));
+  }
+}

@@ -1,0 +1,21 @@
+package io.escrowmq.saga;
+
+import java.lang.reflect.Type;
+import tools.jackson.databind.json.JsonMapper;
+
+/** As an application would have it. */
+final class Jackson implements SagaJson {
+  static final Payloads PAYLOADS = new Payloads(new Jackson());
+
+  private final JsonMapper mapper = new JsonMapper();
+
+  @Override
+  public String write(Object value) {
+    return mapper.writeValueAsString(value);
+  }
+
+  @Override
+  public Object read(String json, Type type) {
+    return mapper.readValue(json, mapper.constructType(type));
+  }
+}

@@ -1,0 +1,132 @@
+package io.escrowmq.saga;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.saga.coordinator.Event;
+import io.escrowmq.saga.coordinator.EventReader;
+import io.escrowmq.saga.coordinator.Letters;
+import io.escrowmq.saga.coordinator.SagaRow;
+import io.escrowmq.saga.coordinator.Steering;
+import io.escrowmq.saga.coordinator.Turn;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.protocol.sagas.SagaWish;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * The server's side of one saga, which goes through its row between any two turns. Methods return
+ * the commands that are sent.
+ */
+final class PlayedSaga {
+  private final Map<String, String> payloads = new HashMap<>();
+  private final List<String> conflicts = new ArrayList<>();
+  private final NavigableSet<Long> timers = new TreeSet<>();
+  private byte[] row = {};
+  private long nowMs = 1;
+  private SagaEnd end;
+
+  List<String> start(String body) throws IOException {
+    return write(Turn.start((Event.Start) read(body), "secret", nowMs));
+  }
+
+  List<String> answer(String body) throws IOException {
+    Event.Answer answer = (Event.Answer) read(body);
+    assertThat(answer.token().isOf(saga())).isTrue();
+    return write(turn().answer(answer));
+  }
+
+  List<String> pass(Duration time) throws IOException {
+    nowMs += time.toMillis();
+    if (timers.isEmpty() || timers.first() > nowMs) {
+      return List.of();
+    }
+    timers.removeFirst();
+    return write(turn().tick());
+  }
+
+  /** Waits for the next timer; only a parked saga has none, and needs an operator. */
+  List<String> retry() throws IOException {
+    if (saga().status() == SagaStatus.PARKED) {
+      return steer(SagaWish.Kind.RETRY);
+    }
+    return pass(Duration.ofMillis(Math.max(0, timers.first() - nowMs)));
+  }
+
+  List<String> turnBack() throws IOException {
+    return steer(SagaWish.Kind.TURN_BACK);
+  }
+
+  private List<String> steer(SagaWish.Kind kind) throws IOException {
+    Optional<Turn.Effects> effects =
+        new Steering(turn(), Optional.empty()).steer(SagaWish.of(kind), "ann", "test").effects();
+    return effects.isEmpty() ? List.of() : write(effects.get());
+  }
+
+  /** Null while it is open. */
+  SagaEnd end() {
+    return end;
+  }
+
+  List<String> conflicts() {
+    return conflicts;
+  }
+
+  private static Event read(String body) {
+    return EventReader.read(ByteBuffer.wrap(body.getBytes(UTF_8)), 0);
+  }
+
+  private io.escrowmq.saga.coordinator.Saga saga() throws IOException {
+    return SagaRow.read(new DataInputStream(new ByteArrayInputStream(row)));
+  }
+
+  private Turn turn() throws IOException {
+    return new Turn(saga(), key -> Optional.ofNullable(payloads.get(key)), nowMs);
+  }
+
+  private List<String> write(Turn.Effects effects) throws IOException {
+    if (effects.changed()) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      SagaRow.write(effects.saga(), new DataOutputStream(bytes));
+      row = bytes.toByteArray();
+      assertThat(row.length).isLessThan(effects.saga().mostRowBytes());
+    }
+    payloads.putAll(effects.payloads());
+    conflicts.addAll(effects.conflicts());
+    if (effects.timerAtMs() != io.escrowmq.saga.coordinator.Saga.NEVER) {
+      timers.add(effects.timerAtMs());
+    }
+    List<String> commands = new ArrayList<>();
+    for (Letters.Letter letter : effects.letters()) {
+      assertThat(end).as("nothing is sent after the end").isNull();
+      if (letter.topic().endsWith("-ended")) {
+        end = SagaEnd.parse(letter.body());
+      } else {
+        commands.add(letter.body());
+      }
+    }
+    return commands;
+  }
+
+  @Override
+  public String toString() {
+    try {
+      return saga().details(_ -> Optional.empty(), nowMs).toString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,314 @@
+package io.escrowmq.saga;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * One saga with a random plan, between the server's rules and real services on a database. Messages
+ * come again, late and in any order; services fail, refuse, and die before and after their commits;
+ * time limits pass; operators turn back.
+ */
+final class SagaSimulation {
+  private static final int ROUGH_MOVES = 60;
+  private static final int MOST_MOVES = 2_000;
+
+  private final Random random;
+  private final Connection database;
+  private final Sabotage sabotage;
+  private final Map<String, Service> services = new LinkedHashMap<>();
+  private final Saga<String> definition;
+  private final PlayedSaga server = new PlayedSaga();
+
+  /** All that was ever sent, in both directions, and what of it has not arrived yet. */
+  private final List<String> sent = new ArrayList<>();
+
+  private final List<String> underWay = new ArrayList<>();
+
+  private boolean rough = true;
+  private boolean nested;
+
+  /** A rule that is broken on purpose. */
+  enum Sabotage {
+    NONE,
+    EMPTY_UNDO_LEAVES_NO_ROW,
+    UNDO_IS_NOT_FENCED,
+    REFUSAL_LEAVES_NO_ROW,
+    REFUSAL_IGNORES_THE_ROW,
+    ONLY_ANSWERED_STEPS_ARE_UNDONE,
+    SILENCE_OF_THE_PIVOT_IS_A_NO,
+    OUTSIDE_STEP_HAS_NO_ROW_FIRST,
+    REFUSED_OUTSIDE_STEP_IS_NOT_UNDONE
+  }
+
+  SagaSimulation(long seed, Connection database, Sabotage sabotage) throws SQLException {
+    this.random = new Random(new SplittableRandom(seed).nextLong());
+    this.database = database;
+    this.sabotage = sabotage;
+    sql("delete from escrow_step");
+    sql("delete from effect");
+    database.commit();
+    this.definition = define();
+  }
+
+  private Saga<String> define() {
+    Saga<String> saga = Saga.of("s", String.class);
+    int steps = 1 + random.nextInt(5);
+    int pivot = random.nextInt(steps + 1);
+    for (int i = 0; i < steps; i++) {
+      String name = "step" + i;
+      String command = random.nextInt(8) == 0 ? null : name;
+      services.put(name, new Service(name, command != null, i < pivot));
+      boolean together = i > 0 && i != pivot && i != pivot + 1 && random.nextBoolean();
+      saga = with(saga, name, command, i == pivot, together);
+    }
+    return saga;
+  }
+
+  private Saga<String> with(
+      Saga<String> saga, String name, String command, boolean pivot, boolean together) {
+    if (random.nextInt(3) == 0) {
+      BiFunction<String, Done, Object> later = (_, _) -> command;
+      return pivot
+          ? saga.pivot(name, later)
+          : together ? saga.together(name, later) : saga.step(name, later);
+    }
+    Function<String, Object> atStart = _ -> command;
+    return pivot
+        ? saga.pivot(name, atStart)
+        : together ? saga.together(name, atStart) : saga.step(name, atStart);
+  }
+
+  /** What is wrong in the end, when every message has also come once more. */
+  List<String> run() throws Exception {
+    server.start(definition.startOf("k", "input", new Jackson())).forEach(this::send);
+    for (int move = 0; server.end() == null; move++) {
+      if (move == MOST_MOVES) {
+        return List.of("it does not end: " + server);
+      }
+      rough = move < ROUGH_MOVES;
+      move();
+    }
+    rough = false;
+    List<String> all = new ArrayList<>(sent);
+    Collections.shuffle(all, random);
+    for (String message : all) {
+      deliver(message);
+    }
+    List<String> wrong = new ArrayList<>(server.conflicts());
+    for (Service service : services.values()) {
+      service.judge(server.end().complete()).ifPresent(what -> wrong.add(what + ": " + server));
+    }
+    return wrong;
+  }
+
+  boolean endedComplete() {
+    return server.end().complete();
+  }
+
+  private void move() throws Exception {
+    if (underWay.isEmpty()) {
+      server.retry().forEach(this::send);
+    } else if (happens(30)) {
+      server.pass(Duration.ofHours(random.nextBoolean() ? 2 : 80)).forEach(this::send);
+    } else if (happens(60)) {
+      server.turnBack().forEach(this::send);
+    } else if (happens(4)) {
+      deliver(sent.get(random.nextInt(sent.size())));
+    } else {
+      deliver(underWay.remove(random.nextInt(underWay.size())));
+    }
+  }
+
+  private boolean happens(int onceIn) {
+    return rough && random.nextInt(onceIn) == 0;
+  }
+
+  private void send(String message) {
+    sent.add(message);
+    underWay.add(message);
+  }
+
+  private void deliver(String message) throws Exception {
+    Members command = Members.of(message);
+    if (!command.has("action")) {
+      server.answer(message).forEach(this::send);
+    } else if (command.text("action").equals("compose")) {
+      send(definition.compose(command, Jackson.PAYLOADS).to(command));
+    } else {
+      send(services.get(command.text("step")).answer(command).to(command));
+    }
+  }
+
+  private void sql(String statement) throws SQLException {
+    try (Statement run = database.createStatement()) {
+      run.execute(statement);
+    }
+  }
+
+  /** What the simulation throws where a process would die. */
+  private static final class Died extends Exception {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /** The service of one step. */
+  private final class Service {
+    private final String name;
+    private final boolean wanted;
+    private final boolean outside = random.nextInt(3) == 0;
+    private final boolean confirms = random.nextInt(3) == 0;
+    private final Step<String, String> step;
+    private boolean charged;
+    private boolean refusing;
+
+    Service(String name, boolean wanted, boolean beforePivot) {
+      this.name = name;
+      this.wanted = wanted;
+      Step<String, String> doing = Step.of(name, String.class, String.class, (_, _) -> work());
+      doing = beforePivot || outside ? doing.undo((_, _, _) -> undo()) : doing.cannotBeUndone();
+      doing = confirms ? doing.confirm((_, _, _) -> effect(0, 1)) : doing;
+      this.step = outside ? doing.outside() : doing;
+    }
+
+    private String work() throws Exception {
+      if (happens(6)) {
+        refusing = true;
+        throw new StepRefused("no");
+      }
+      charged = outside;
+      effect(outside ? 0 : 1, 0);
+      return "done";
+    }
+
+    private void undo() throws Exception {
+      charged = false;
+      effect(outside ? 0 : -1, 0);
+    }
+
+    private void effect(int done, int confirmed) throws Exception {
+      sql("insert into effect values ('" + name + "', " + done + ", " + confirmed + ")");
+      if (happens(4)) {
+        throw new Died();
+      }
+    }
+
+    Answer answer(Members command) throws Exception {
+      String action = command.text("action");
+      if (sabotage == Sabotage.ONLY_ANSWERED_STEPS_ARE_UNDONE
+          && action.equals("undo")
+          && !command.has("answer")) {
+        return Answer.DONE;
+      }
+      if (sabotage == Sabotage.SILENCE_OF_THE_PIVOT_IS_A_NO && action.equals("settle")) {
+        return Answer.refused("\"silent\"", false);
+      }
+      refusing = false;
+      Answer answer;
+      try {
+        answer =
+            new Participant(step, Optional.of(new Transactions(command)), Jackson.PAYLOADS)
+                .answer(command);
+      } catch (Died | StepRefused | IllegalStateException e) {
+        answer = Answer.failed(e.toString());
+      }
+      return falsified(answer);
+    }
+
+    private Answer falsified(Answer answer) {
+      if (sabotage == Sabotage.REFUSAL_IGNORES_THE_ROW
+          && refusing
+          && answer.members().startsWith("\"done\"")) {
+        return Answer.refused("\"no\"", false);
+      }
+      return sabotage == Sabotage.REFUSED_OUTSIDE_STEP_IS_NOT_UNDONE
+          ? new Answer(answer.members().replace(",\"undo\":true", ""))
+          : answer;
+    }
+
+    Optional<String> judge(boolean complete) throws SQLException {
+      try (Statement query = database.createStatement();
+          ResultSet sums =
+              query.executeQuery(
+                  "select sum(done), sum(confirmed) from effect where step = '" + name + "'")) {
+        sums.next();
+        int done = sums.getInt(1) + (charged ? 1 : 0);
+        int expected = complete && wanted ? 1 : 0;
+        return done == expected && sums.getInt(2) == (confirms ? expected : 0)
+            ? Optional.empty()
+            : Optional.of(
+                name + " is done " + done + " times, and confirmed " + sums.getInt(2) + " times");
+      }
+    }
+
+    /** Between two of them, anything else may happen. */
+    private final class Transactions implements LocalTransactions {
+      private final Members command;
+
+      Transactions(Members command) {
+        this.command = command;
+      }
+
+      @Override
+      public <T> T run(Work<T> work) throws Exception {
+        letOthersOvertake();
+        T result;
+        try {
+          result = work.on(database);
+          breakTheRow();
+          database.commit();
+        } finally {
+          database.rollback();
+        }
+        if (happens(8)) {
+          throw new Died();
+        }
+        return result;
+      }
+
+      private void letOthersOvertake() throws Exception {
+        if (!nested && happens(3)) {
+          nested = true;
+          boolean before = refusing;
+          deliver(sent.get(random.nextInt(sent.size())));
+          refusing = before;
+          nested = false;
+        }
+      }
+
+      private void breakTheRow() throws SQLException {
+        String row = " where step_id = '" + command.text("id") + "' and state = ";
+        boolean undoing = command.text("action").equals("undo");
+        switch (sabotage) {
+          case EMPTY_UNDO_LEAVES_NO_ROW ->
+              sql(
+                  "delete from escrow_step"
+                      + row
+                      + "'CLOSED' and "
+                      + (undoing && !command.has("answer")));
+          case UNDO_IS_NOT_FENCED ->
+              sql(
+                  "update escrow_step set state = 'DONE'"
+                      + row
+                      + "'CLOSED' and "
+                      + (undoing && command.has("answer")));
+          case REFUSAL_LEAVES_NO_ROW ->
+              sql("delete from escrow_step" + row + "'CLOSED' and " + refusing);
+          case OUTSIDE_STEP_HAS_NO_ROW_FIRST -> sql("delete from escrow_step" + row + "'BEGUN'");
+          default -> {}
+        }
+      }
+    }
+  }
+}

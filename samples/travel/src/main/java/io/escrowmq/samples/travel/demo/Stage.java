@@ -1,0 +1,113 @@
+package io.escrowmq.samples.travel.demo;
+
+import io.escrowmq.samples.demo.DemoFailure;
+import io.escrowmq.samples.demo.H2Server;
+import io.escrowmq.samples.demo.Program;
+import io.escrowmq.samples.travel.agency.Agency;
+import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/** All that runs: a server, four databases and four applications. Thread-safe. */
+final class Stage implements AutoCloseable {
+  private static final Duration START_PATIENCE = Duration.ofMinutes(2);
+
+  final ServerProcess server;
+  final H2Server databases;
+
+  private final Path java;
+  private final Path folder;
+  private final Map<Class<?>, Program> running = new LinkedHashMap<>();
+  private int starts;
+  private boolean closed;
+
+  /** Starts databases and server. */
+  Stage(Path java, Path serverJar, List<String> settings, Path folder) throws SQLException {
+    this.java = java;
+    this.folder = folder;
+    this.databases = H2Server.start(folder);
+    List<String> all = new ArrayList<>(settings);
+    // The first question after 2 s instead of 6, so that the demo is short.
+    all.add("--escrowmq.transactions.check-first=2s");
+    all.add("--escrowmq.transactions.check-interval=3s");
+    try {
+      this.server = ServerProcess.startQuickly(serverJar, folder.resolve("server"), all);
+    } catch (IllegalStateException e) {
+      databases.close();
+      throw new DemoFailure(
+          "The server does not start: " + e.getMessage(),
+          "Read its last lines, above; check --storage and --set, and that Java is version 25.",
+          e);
+    }
+  }
+
+  /** No customer comes any more. */
+  void closeTheDoor() throws IOException {
+    Files.createFile(folder.resolve("closing"));
+  }
+
+  /** Returns when all of them serve. */
+  void open(List<Class<?>> applications) throws IOException, InterruptedException {
+    List<Program> programs = new ArrayList<>();
+    for (Class<?> application : applications) {
+      programs.add(start(application));
+    }
+    for (Program program : programs) {
+      if (!program.prints("Started ", 1, START_PATIENCE)) {
+        throw new DemoFailure(
+            "An application does not start. Its last lines:\n  " + program.lastLines(),
+            "Read its whole log, kept at " + program.log() + ".");
+      }
+    }
+  }
+
+  private synchronized Program start(Class<?> application) throws IOException {
+    if (closed) {
+      throw new IOException("the demo has ended");
+    }
+    String name = application.getSimpleName().toLowerCase(Locale.ROOT);
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "--escrowmq.client.servers=" + server.nameServer(),
+                "--logging.pattern.console=%m%n",
+                "--spring.main.keep-alive=true"));
+    if (application == Agency.class) {
+      arguments.add("--spring.main.sources=" + Customers.class.getName());
+      arguments.add("--demo.closing=" + folder.resolve("closing"));
+    }
+    Program program =
+        Program.start(
+            java,
+            application,
+            arguments,
+            Map.of("SPRING_DATASOURCE_URL", databases.url(name)),
+            folder.resolve(name + "-" + ++starts + ".log"));
+    running.put(application, program);
+    return program;
+  }
+
+  /** SIGKILL. */
+  synchronized void kill(Class<?> application) {
+    Objects.requireNonNull(running.remove(application)).kill();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      running.values().forEach(Program::kill);
+      server.close();
+      databases.close();
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Serves the step take-payment. */
+@NullMarked
+package io.escrowmq.samples.travel.payments;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,19 @@
+package io.escrowmq.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * A method that makes what a {@link SagaStep} has reserved final, when all steps of the saga are
+ * done. It is called as an {@link Undo} is.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface Confirm {
+  /** The name of the step. */
+  String value();
+}

@@ -1,0 +1,126 @@
+package io.escrowmq.spring;
+
+import io.escrowmq.inbox.Fence;
+import io.escrowmq.light.Wire;
+import io.escrowmq.saga.EscrowSagas;
+import io.escrowmq.saga.LocalTransactions;
+import io.escrowmq.saga.Saga;
+import io.escrowmq.saga.SagaJson;
+import io.escrowmq.saga.Step;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Serves an application's {@link SagaStep} methods and {@link Saga} beans while it runs: started
+ * last, stopped first.
+ */
+public final class SagaServices implements SmartLifecycle {
+  private static final Logger log = LoggerFactory.getLogger(SagaServices.class);
+
+  private final ConfigurableListableBeanFactory beans;
+  private final TablePolicy createsTables;
+  private final List<io.escrowmq.light.Subscription> running = new ArrayList<>();
+
+  /** Whether the application may make tables in a database. */
+  @FunctionalInterface
+  public interface TablePolicy {
+    /** Asked once, at the start. */
+    boolean allows(BusinessDatabase database) throws SQLException;
+  }
+
+  /**
+   * Asks for nothing before it starts.
+   *
+   * @param beans have an {@link Outbox} and a {@link SagaJson}, and an {@link OnceInDatabase} if
+   *     there is a database
+   * @param createsTables whether {@code escrow_step} is made where it is missing
+   */
+  public SagaServices(ConfigurableListableBeanFactory beans, TablePolicy createsTables) {
+    this.beans = beans;
+    this.createsTables = createsTables;
+  }
+
+  @Override
+  public synchronized void start() {
+    try {
+      List<Step<Object, Object>> steps = new StepMethods(beans).steps();
+      List<Saga<?>> composing = composing();
+      if (!steps.isEmpty() || !composing.isEmpty()) {
+        serve(steps, composing);
+      }
+    } catch (IllegalArgumentException e) {
+      stop();
+      throw new SetupException("A saga cannot be served: " + e.getMessage(), "See docs/sagas.md.");
+    }
+  }
+
+  private List<Saga<?>> composing() {
+    Map<String, Saga<?>> byName = new TreeMap<>();
+    for (Saga<?> saga : beans.getBeansOfType(Saga.class, false, false).values()) {
+      if (byName.put(saga.name(), saga) != null) {
+        throw new IllegalArgumentException("two beans are sagas with the name " + saga.name());
+      }
+    }
+    return byName.values().stream().filter(Saga::composes).toList();
+  }
+
+  private void serve(List<Step<Object, Object>> steps, List<Saga<?>> composing) {
+    OnceInDatabase database =
+        steps.isEmpty() ? null : beans.getBeanProvider(OnceInDatabase.class).getIfAvailable();
+    if (database != null) {
+      prepare(database.database());
+    }
+    EscrowSagas sagas =
+        new EscrowSagas(beans.getBean(Outbox.class).client().get(), beans.getBean(SagaJson.class));
+    for (Step<Object, Object> step : steps) {
+      running.add(
+          database == null ? sagas.serve(step) : sagas.serve(step, transactionsOf(database)));
+    }
+    composing.forEach(saga -> running.add(sagas.serve(saga)));
+  }
+
+  private static LocalTransactions transactionsOf(OnceInDatabase database) {
+    return new LocalTransactions() {
+      @Override
+      public <T> T run(Work<T> work) throws Exception {
+        return database.inTransaction(work::on);
+      }
+    };
+  }
+
+  /** Without the table steps fail, and the server tries them again. */
+  private void prepare(BusinessDatabase database) {
+    try {
+      if (createsTables.allows(database)) {
+        database.create("escrow_step", Fence::ddl);
+      } else if (!database.hasTable("escrow_step")) {
+        log.error(
+            "The table escrow_step is missing, and @SagaStep methods fail until it is there: './mq saga ddl' prints its script; or set escrowmq.client.create-tables=always");
+      }
+    } catch (SQLException e) {
+      log.error(
+          "The table escrow_step cannot be found or made, and @SagaStep methods fail until it is there",
+          e);
+    }
+  }
+
+  /** Waits for the commands that are worked on. */
+  @Override
+  public synchronized void stop() {
+    running.forEach(Wire::beginToClose);
+    running.forEach(io.escrowmq.light.Subscription::close);
+    running.clear();
+  }
+
+  @Override
+  public synchronized boolean isRunning() {
+    return !running.isEmpty();
+  }
+}

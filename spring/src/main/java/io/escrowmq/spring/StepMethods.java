@@ -1,0 +1,207 @@
+package io.escrowmq.spring;
+
+import io.escrowmq.saga.Step;
+import io.escrowmq.saga.StepCall;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Makes steps of the methods with {@link SagaStep}, {@link Undo} and {@link Confirm}. For one
+ * thread.
+ */
+final class StepMethods {
+  private static final List<Class<? extends Annotation>> ANNOTATIONS =
+      List.of(SagaStep.class, Undo.class, Confirm.class);
+
+  private final Map<String, Found> steps = new TreeMap<>();
+  private final Map<String, Found> undos = new TreeMap<>();
+  private final Map<String, Found> confirmations = new TreeMap<>();
+
+  private record Found(Object bean, Method declared, Method callable) {
+    /** Those of its parameters that get JSON. */
+    List<Type> payloads() {
+      return IntStream.range(0, declared.getParameterCount())
+          .filter(i -> declared.getParameterTypes()[i] != StepCall.class)
+          .mapToObj(i -> resolved(declared.getGenericParameterTypes()[i]))
+          .toList();
+    }
+
+    Type resolved(Type type) {
+      return GenericTypeResolver.resolveType(type, AopUtils.getTargetClass(bean));
+    }
+
+    @Nullable Object call(Object command, @Nullable Object answer, StepCall call) throws Exception {
+      @Nullable Object[] arguments = new Object[declared.getParameterCount()];
+      boolean first = true;
+      for (int i = 0; i < arguments.length; i++) {
+        boolean isCall = declared.getParameterTypes()[i] == StepCall.class;
+        arguments[i] = isCall ? call : first ? command : answer;
+        first &= isCall;
+      }
+      try {
+        return callable.invoke(bean, arguments);
+      } catch (InvocationTargetException e) {
+        throw e.getCause() instanceof Exception own ? own : e;
+      }
+    }
+  }
+
+  /** Looks through all singletons; lazy ones that have such methods are made. */
+  StepMethods(ConfigurableListableBeanFactory beans) {
+    for (String name : beans.getBeanNamesForType(Object.class, false, false)) {
+      Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
+      if (type != null
+          && AnnotationUtils.isCandidateClass(type, ANNOTATIONS)
+          && !type.getName().startsWith("org.springframework.")) {
+        MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter) StepMethods::isMarked)
+            .forEach(method -> add(beans.getBean(name), method));
+      }
+    }
+  }
+
+  private static boolean isMarked(Method method) {
+    return ANNOTATIONS.stream().anyMatch(it -> AnnotatedElementUtils.hasAnnotation(method, it));
+  }
+
+  private void add(Object bean, Method method) {
+    Method callable = AopUtils.selectInvocableMethod(method, bean.getClass());
+    ReflectionUtils.makeAccessible(callable);
+    Found found = new Found(bean, method, callable);
+    marking(method, SagaStep.class).ifPresent(it -> put(steps, it.value(), found, 1));
+    marking(method, Undo.class).ifPresent(it -> put(undos, it.value(), found, 2));
+    marking(method, Confirm.class).ifPresent(it -> put(confirmations, it.value(), found, 2));
+  }
+
+  private static <A extends Annotation> Optional<A> marking(Method method, Class<A> kind) {
+    return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, kind));
+  }
+
+  private static void put(Map<String, Found> all, String step, Found found, int mostPayloads) {
+    Found other = all.put(step, found);
+    if (other != null) {
+      throw new SetupException(
+          "Two methods do the same for step "
+              + step
+              + ": "
+              + other.declared()
+              + " and "
+              + found.declared(),
+          "Keep one of them.");
+    }
+    if (found.payloads().size() > mostPayloads) {
+      throw new SetupException(
+          found.declared() + " has parameters that nothing fills",
+          "A step gets its command; an undo or a confirmation also the step's answer. Each may have a StepCall besides.");
+    }
+    if (isUnfinished(found.declared())) {
+      throw new SetupException(
+          found.declared()
+              + " may return before it has its effect, outside of the step's transaction",
+          "Let it wait for its result, and leave @Async out.");
+    }
+  }
+
+  private static boolean isUnfinished(Method method) {
+    Class<?> returned = method.getReturnType();
+    return Future.class.isAssignableFrom(returned)
+        || CompletionStage.class.isAssignableFrom(returned)
+        || ReactiveAdapterRegistry.getSharedInstance().getAdapter(returned) != null
+        || AnnotatedElementUtils.hasAnnotation(method, Async.class)
+        || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
+  }
+
+  /** Throws {@link SetupException} if the methods of one do not go together. */
+  List<Step<Object, Object>> steps() {
+    for (Map<String, Found> sequels : List.of(undos, confirmations)) {
+      sequels.forEach((name, found) -> {
+        if (!steps.containsKey(name)) {
+          throw new SetupException(
+              found.declared()
+                  + " belongs to step "
+                  + name
+                  + ", and no method has @SagaStep with that name",
+              "The steps are " + steps.keySet() + ".");
+        }
+      });
+    }
+    return steps.entrySet().stream().map(it -> step(it.getKey(), it.getValue())).toList();
+  }
+
+  private Step<Object, Object> step(String name, Found doing) {
+    SagaStep said = marking(doing.declared(), SagaStep.class).orElseThrow();
+    Found undo = undos.get(name);
+    if ((undo != null) != (said.undo() == SagaStep.Undoing.BY_METHOD)) {
+      throw new SetupException(
+          "Step "
+              + name
+              + (undo == null
+                  ? " has no method with @Undo"
+                  : " has a method with @Undo, and says undo = " + said.undo()),
+          "Either write that method, or say undo = NOTHING (its effect may stay) or undo = IMPOSSIBLE (it is the pivot, or comes after it).");
+    }
+    Found confirmation = confirmations.get(name);
+    Type command =
+        Stream.of(doing, undo, confirmation)
+            .filter(Objects::nonNull)
+            .flatMap(it -> it.payloads().stream().limit(1))
+            .findFirst()
+            .orElse(Object.class);
+    Type answer =
+        doing.declared().getReturnType() == void.class
+            ? Object.class
+            : doing.resolved(doing.declared().getGenericReturnType());
+    Stream.of(undo, confirmation)
+        .filter(Objects::nonNull)
+        .forEach(it -> requireFitting(it, List.of(command, answer)));
+    Step<Object, Object> step =
+        Step.ofTypes(name, command, answer, (order, call) -> doing.call(order, null, call));
+    step =
+        undo != null
+            ? step.undo(undo::call)
+            : said.undo() == SagaStep.Undoing.NOTHING
+                ? step.nothingToUndo()
+                : step.cannotBeUndone();
+    step = confirmation == null ? step : step.confirm(confirmation::call);
+    return (said.outside() ? step.outside() : step).concurrency(said.concurrency());
+  }
+
+  /** Else it would first fail on the day when something has to be undone. */
+  private static void requireFitting(Found sequel, List<Type> given) {
+    List<Type> wanted = sequel.payloads();
+    for (int i = 0; i < wanted.size(); i++) {
+      if (!ResolvableType.forType(wanted.get(i))
+          .isAssignableFrom(ResolvableType.forType(given.get(i)))) {
+        throw new SetupException(
+            sequel.declared()
+                + " wants a "
+                + wanted.get(i).getTypeName()
+                + " where it gets a "
+                + given.get(i).getTypeName(),
+            "Its parameters are the command of its step, and then what that returns.");
+      }
+    }
+  }
+}

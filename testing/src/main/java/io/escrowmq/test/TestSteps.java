@@ -1,0 +1,220 @@
+package io.escrowmq.test;
+
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Subscription;
+import io.escrowmq.saga.EscrowSagas;
+import io.escrowmq.saga.SagaEnd;
+import io.escrowmq.saga.SagaJson;
+import io.escrowmq.saga.Step;
+import io.escrowmq.saga.StepCall;
+import io.escrowmq.saga.StepRefused;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plays the other services of a saga against the real server. A test with {@link EscrowTest} and a
+ * Spring application gets one as a parameter. Thread-safe.
+ *
+ * <pre>{@code
+ * steps.on("book-flight").answer(new Seat("EM7", 19_900));
+ * steps.on("book-hotel").refuse("full");
+ * trips.book(trip);
+ * steps.saga("travel", "t-1").endsUndone("book-flight");
+ * }</pre>
+ */
+public final class TestSteps implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final EscrowClient client;
+  private final SagaJson json;
+  private final EscrowSagas sagas;
+  private final Map<String, Played> played = new ConcurrentHashMap<>();
+  private final Map<String, Subscription> listened = new ConcurrentHashMap<>();
+  private final Map<List<String>, Course> courses = new ConcurrentHashMap<>();
+
+  /** Plays no step yet. */
+  public TestSteps(EscrowServer server, SagaJson json) {
+    this.client = EscrowClient.at(server.address()).start();
+    this.json = json;
+    this.sagas =
+        new EscrowSagas(
+            client,
+            new SagaJson() {
+              @Override
+              public String write(Object value) throws Exception {
+                return json.write(value);
+              }
+
+              @Override
+              public Object read(String text, Type type) {
+                return text;
+              }
+            });
+  }
+
+  /**
+   * A step that the application itself does not serve. One that no test plays stays silent until
+   * its time limit.
+   */
+  public Played on(String step) {
+    return played.computeIfAbsent(step, Played::new);
+  }
+
+  /** The saga with this name and key; it need not have started yet. */
+  public Course saga(String name, String key) {
+    listened.computeIfAbsent(
+        name,
+        first ->
+            client.listen(
+                Listening.to(name + "-ended", "test-" + UUID.randomUUID()).byQueue(),
+                message -> {
+                  SagaEnd end = SagaEnd.parse(message.text());
+                  course(end.saga(), end.key()).end.complete(end);
+                }));
+    return course(name, key);
+  }
+
+  private Course course(String name, String key) {
+    return courses.computeIfAbsent(List.of(name, key), Course::new);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+
+  /** What a step says from now on. */
+  public final class Played {
+    private final String name;
+    private volatile @Nullable Callable<@Nullable Object> behaviour;
+
+    private Played(String name) {
+      this.name = name;
+    }
+
+    /** It is done, with this answer. */
+    public void answer(@Nullable Object answer) {
+      play(() -> answer);
+    }
+
+    /** It says no for good. */
+    public void refuse(String reason) {
+      play(() -> {
+        throw new StepRefused(reason);
+      });
+    }
+
+    /** It fails, and the server tries it again after a second, then after two, and so on. */
+    public void fail(String reason) {
+      play(() -> {
+        throw new IllegalStateException(reason);
+      });
+    }
+
+    private synchronized void play(Callable<@Nullable Object> next) {
+      boolean first = behaviour == null;
+      behaviour = next;
+      if (first) {
+        sagas.serve(
+            Step.of(name, String.class, Object.class, this::run).undo(this::undo).outside());
+      }
+    }
+
+    private @Nullable Object run(String command, StepCall call) throws Exception {
+      Course course = course(call.saga(), call.key());
+      course.commandOf(name).complete(command);
+      Object answer = Objects.requireNonNull(behaviour).call();
+      course.done.add(name);
+      return answer;
+    }
+
+    private void undo(String command, @Nullable Object answer, StepCall call) {
+      Course course = course(call.saga(), call.key());
+      if (course.done.remove(name)) {
+        course.undone.add(name);
+      }
+    }
+  }
+
+  /** What becomes of one saga. Its methods wait up to 30 s, and throw {@link AssertionError}. */
+  public final class Course {
+    private final List<String> nameAndKey;
+    private final CompletableFuture<SagaEnd> end = new CompletableFuture<>();
+    private final Map<String, CompletableFuture<String>> commands = new ConcurrentHashMap<>();
+    private final Set<String> done = ConcurrentHashMap.newKeySet();
+    private final List<String> undone = new CopyOnWriteArrayList<>();
+
+    private Course(List<String> nameAndKey) {
+      this.nameAndKey = nameAndKey;
+    }
+
+    /** All its steps get done. */
+    public SagaEnd endsComplete() {
+      SagaEnd found = ended();
+      if (!found.complete()) {
+        throw new AssertionError("the saga was to end complete: " + found);
+      }
+      return found;
+    }
+
+    /**
+     * It turns back.
+     *
+     * @param steps of those that are played here, exactly these were done and then undone; in any
+     *     order
+     */
+    public SagaEnd endsUndone(String... steps) {
+      SagaEnd found = ended();
+      if (found.complete() || !Set.copyOf(undone).equals(Set.of(steps))) {
+        throw new AssertionError(
+            "the saga was to undo " + List.of(steps) + ", and has undone " + undone + ": " + found);
+      }
+      return found;
+    }
+
+    private CompletableFuture<String> commandOf(String step) {
+      return commands.computeIfAbsent(step, first -> new CompletableFuture<>());
+    }
+
+    /** The command that a step which is played here gets; waits only for that. */
+    public <C> C command(String step, Class<C> type) {
+      String command = awaited("reached step " + step, commandOf(step));
+      try {
+        return type.cast(json.read(command, type));
+      } catch (Exception e) { // whatever the application's library throws
+        throw new AssertionError(
+            "the command of step " + step + " is no " + type.getName() + ": " + command, e);
+      }
+    }
+
+    private SagaEnd ended() {
+      return awaited("ended", end);
+    }
+
+    private <T> T awaited(String what, CompletableFuture<T> event) {
+      try {
+        return event.copy().orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+      } catch (CompletionException e) {
+        List<String> reached =
+            commands.keySet().stream().filter(step -> commandOf(step).isDone()).toList();
+        throw new AssertionError(
+            "saga %s has not %s within %s s. Played steps that got a command: %s; is each step played or served?"
+                .formatted(nameAndKey, what, PATIENCE.toSeconds(), reached),
+            e);
+      }
+    }
+  }
+}
