@@ -313,3 +313,49 @@ interface Listing<T> {
   more: () => void;
   reload: () => void;
 }
+
+interface SagaStep {
+  name: string;
+  stage: number;
+  pivot: boolean;
+  state: string;
+  failures: number;
+  command?: string;
+  answer?: string;
+  hidden?: boolean;
+}
+
+interface Saga {
+  id: string;
+  saga: string;
+  key: string;
+  status: string;
+  startedAt: string;
+  cause?: string;
+  steps: SagaStep[];
+}
+
+interface SagaNote {
+  at: string;
+  event: string;
+  step?: string;
+  text?: string;
+}
+
+interface SagaWish {
+  wish: string;
+  step?: string;
+  answer?: string;
+}
+
+interface SagaProposal extends SagaWish {
+  operator: string;
+  reason: string;
+  until: string;
+}
+
+interface SagaAnswer {
+  saga: Saga;
+  notes: SagaNote[];
+  proposal?: SagaProposal;
+}

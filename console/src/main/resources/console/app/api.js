@@ -8,10 +8,10 @@ const NO_ROUTE = 'INVALID_REQUEST';
 
 /** What each broker knows for itself, where several servers share a store. */
 const OF_ONE_BROKER =
-  /^(topics|users|groups|messages|transactions|checks|dead-letters|delayed|clients|overview|live|audit)\b/;
+  /^(topics|users|groups|messages|transactions|sagas|checks|dead-letters|delayed|clients|overview|live|audit)\b/;
 
-/** Who has a transaction's handle, or a key that it is looked for by, need not know its broker. */
-const OF_ANY_BROKER = /^transactions\/[0-9a-f]{32}\b/;
+/** Who has a transaction's handle, a saga's id, or a key that one is looked for by, need not know its broker. */
+const OF_ANY_BROKER = /^(transactions|sagas)\/[0-9a-f]{32}\b/;
 
 /** What is changed on all of them at once. */
 const OF_ALL = /^(topics|users)\b/;
@@ -60,7 +60,7 @@ export function address(method, path, query = {}) {
   }
   const chosen = broker.get();
   const toAll = OF_ALL.test(path) && method !== 'GET';
-  const toAny = OF_ANY_BROKER.test(path) || (path.startsWith('transactions') && Boolean(query.key));
+  const toAny = OF_ANY_BROKER.test(path) || (/^(transactions|sagas)/.test(path) && Boolean(query.key));
   if (chosen && OF_ONE_BROKER.test(path) && !toAll && !toAny) {
     search.set('broker', chosen);
   }

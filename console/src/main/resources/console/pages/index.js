@@ -7,6 +7,7 @@ import {Delayed} from './delayed.js';
 import {Groups} from './groups.js';
 import {Messages} from './messages.js';
 import {OverviewPage} from './overview.js';
+import {Sagas} from './sagas.js';
 import {Search} from './search.js';
 import {Topics} from './topics.js';
 import {Transactions} from './transactions.js';
@@ -19,6 +20,7 @@ import {Transactions} from './transactions.js';
 export const PAGES = [
   {name: 'overview', view: OverviewPage},
   {name: 'transactions', view: Transactions, count: 'transactions'},
+  {name: 'sagas', view: Sagas},
   {name: 'topics', view: Topics},
   {name: 'groups', view: Groups, count: 'groups'},
   {name: 'messages', view: Messages},

@@ -79,6 +79,38 @@ groups:
         annotations:
           summary: "{{ $value }} transactions of {{ or $labels.producer_group $labels.instance }} have no producer that could be asked"
           runbook: docs/operating/alerts.md#escrowmqproducersgone
+      - alert: EscrowMQSagasParked
+        expr: sum without (instance) (escrowmq_broker_sagas_parked) > 0
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $value }} sagas wait for a person"
+          runbook: docs/operating/alerts.md#escrowmqsagasparked
+      - alert: EscrowMQSagasFailing
+        expr: sum without (instance) (escrowmq_broker_sagas_failing) > 0
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $value }} sagas have a step that failed ten times or more"
+          runbook: docs/operating/alerts.md#escrowmqsagasfailing
+      - alert: EscrowMQSagaConflicts
+        expr: increase(escrowmq_broker_sagas_conflicts_total[15m]) > 0 or increase(escrowmq_broker_sagas_events_set_aside_total[15m]) > 0
+        for: 0m
+        labels:
+          severity: page
+        annotations:
+          summary: "an answer or a start on {{ $labels.instance }} contradicts its saga, or has none"
+          runbook: docs/operating/alerts.md#escrowmqsagaconflicts
+      - alert: EscrowMQSagasStalled
+        expr: escrowmq_broker_sagas_oldest_event_ms > 10000
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "starts and answers of sagas wait to be read on {{ $labels.instance }}"
+          runbook: docs/operating/alerts.md#escrowmqsagasstalled
       - alert: EscrowMQDeadLetters
         expr: >-
           sum without (instance) (escrowmq_consumer_dead_letters) > 0

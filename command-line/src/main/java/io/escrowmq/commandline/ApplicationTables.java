@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 final class ApplicationTables {
 
   private static final List<String> VENDORS = List.of("postgresql", "mariadb", "mysql", "h2");
-  private static final String VENDOR = "postgresql, mariadb, mysql or h2.";
+  static final String VENDOR = "postgresql, mariadb, mysql or h2.";
 
   private ApplicationTables() {}
 
@@ -47,7 +47,7 @@ final class ApplicationTables {
     }
   }
 
-  private static String vendor(Noun noun, String name) {
+  static String vendor(Noun noun, String name) {
     String vendor = name.strip().toLowerCase(Locale.ROOT);
     if (!VENDORS.contains(vendor)) {
       throw noun.wrong("--vendor is " + VENDOR + " Not: '" + name + "'.");

@@ -19,6 +19,7 @@ import picocli.CommandLine.ScopeType;
       GroupCommand.class,
       TransactionCommand.class,
       TransactionRulesCommand.class,
+      SagaCommand.class,
       ClusterCommand.class,
       UserCommand.class,
       AclCommand.class,

@@ -53,6 +53,12 @@ public record Finding(
     DECISIONS_PROPOSED(Severity.ACT),
     /** Transactions are open and no producer of their group is there to ask. */
     TRANSACTIONS_WITHOUT_PRODUCER(Severity.LOOK),
+    /** Steps of sagas are no longer sent. */
+    SAGAS_PARKED(Severity.ACT),
+    /** Steps of sagas have failed ten times or more. */
+    SAGAS_FAILING(Severity.LOOK),
+    /** Starts and answers have waited for more than 10 s. */
+    SAGAS_STALLED(Severity.ACT),
     /** A group has messages to get, and nobody consumes in it. */
     GROUP_WITHOUT_MEMBER(Severity.ACT),
     /** A group has messages to get, and nobody has consumed in it for long. */

@@ -30,6 +30,7 @@ public final class Inspection {
   private static final int MOST_OF_A_KIND = 10;
 
   private static final Duration WORTH_TELLING = Duration.ofMinutes(10);
+  private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
   private static final String TRANSACTIONS = "transactions";
 
   private final BrokerServices broker;
@@ -47,7 +48,9 @@ public final class Inspection {
     Inspection inspection = new Inspection(broker, nowMs);
     inspection.health(health);
     certificates.forEach(inspection::certificate);
-    long transactions = inspection.transactions();
+    Map<String, Long> figures = broker.operations().statistics();
+    long transactions = inspection.transactions(figures);
+    inspection.sagas(figures);
     long groups = inspection.groups();
     long deadLetters = inspection.deadLetters();
     inspection.retention();
@@ -81,7 +84,7 @@ public final class Inspection {
                 new Where("cluster", "doctor")));
   }
 
-  private long transactions() {
+  private long transactions(Map<String, Long> figures) {
     Operations operations = broker.operations();
     TransactionDesk desk = operations.transactionDesk();
     Collection<UndecidedGroup> parked =
@@ -104,10 +107,36 @@ public final class Inspection {
         .sorted(Comparator.comparingLong(it -> -it.overdue()))
         .limit(MOST_OF_A_KIND)
         .forEach(this::withoutProducer);
-    Map<String, Long> figures = operations.statistics();
     long found = parked.stream().mapToLong(UndecidedGroup::count).sum();
     long inAll = figures.getOrDefault("transactions-parked", found);
     return inAll + proposals.size();
+  }
+
+  private void sagas(Map<String, Long> figures) {
+    long parked = figures.getOrDefault("sagas-parked", 0L);
+    if (parked > 0) {
+      add(
+          Code.SAGAS_PARKED,
+          new About(parked, null, null),
+          many(parked, "saga") + " parked: somebody has to retry or answer",
+          new Where("sagas?status=PARKED", "saga list --status parked"));
+    }
+    long failing = figures.getOrDefault("sagas-failing", 0L);
+    if (failing > 0) {
+      add(
+          Code.SAGAS_FAILING,
+          new About(failing, null, null),
+          many(failing, "saga") + " with a step that keeps failing",
+          new Where("sagas?status=FAILING", "saga list --status failing"));
+    }
+    long waitedMs = figures.getOrDefault("sagas-oldest-event-ms", 0L);
+    if (waitedMs > STALLED_AFTER.toMillis()) {
+      add(
+          Code.SAGAS_STALLED,
+          new About(figures.get("sagas-events-waiting"), null, nowMs - waitedMs),
+          "Starts and answers of sagas wait to be read; the server's log says why",
+          new Where("cluster", "cluster info"));
+    }
   }
 
   private void withoutProducer(UndecidedGroup it) {

@@ -19,6 +19,11 @@ public record DecisionByHand(TransactionDesk desk, String operator, String reaso
 
   /** For a request that has to say why. */
   public static DecisionByHand of(TransactionDesk desk, String operator, @Nullable String reason) {
+    return new DecisionByHand(desk, operator, reason(reason));
+  }
+
+  /** That which a request has to give. */
+  public static String reason(@Nullable String reason) {
     if (reason == null || reason.isBlank()) {
       throw new ApiException(
           HttpStatus.BAD_REQUEST,
@@ -26,7 +31,7 @@ public record DecisionByHand(TransactionDesk desk, String operator, String reaso
           "What is done by hand needs a reason: it becomes part of the audit record",
           "Send 'reason', for example {\"reason\":\"ticket 7: journal has no row\"}.");
     }
-    return new DecisionByHand(desk, operator, reason);
+    return reason;
   }
 
   /** The decision that a request names. */

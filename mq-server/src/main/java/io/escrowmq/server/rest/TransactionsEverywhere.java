@@ -16,8 +16,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Questions and decisions about transactions that name no broker, where a cluster has several:
- * whoever decides knows a key or a handle, not the broker that holds the message.
+ * Questions and decisions about transactions and sagas that name no broker, where a cluster has
+ * several: whoever decides knows a key or a handle, not the broker that holds the message.
  *
  * @param brokers all of them, in an order that stays
  * @param door the way to each
@@ -25,10 +25,15 @@ import tools.jackson.databind.node.ObjectNode;
 record TransactionsEverywhere(List<String> brokers, Door door) {
 
   private static final String ROOT = "/api/v1/transactions";
+  private static final String SAGAS = "/api/v1/sagas";
   private static final String DECISIONS = ROOT + "/decisions";
-  private static final Pattern LIST = Pattern.compile(ROOT + "(/conflicts|/proposals)?");
+  private static final Pattern LIST = Pattern.compile(ROOT + "(/conflicts|/proposals)?|" + SAGAS);
   private static final Pattern ONE =
-      Pattern.compile(ROOT + "/[0-9a-fA-F]{32}(/decision|/rearm|/withdraw)?");
+      Pattern.compile(
+          ROOT
+              + "/[0-9a-fA-F]{32}(/decision|/rearm|/withdraw)?|"
+              + SAGAS
+              + "/[0-9a-f]{32}(/[a-z-]+)?");
 
   /** Between a broker's name and its cursor; names of brokers do not have it. */
   private static final char IN_CURSOR = '~';
@@ -38,7 +43,8 @@ record TransactionsEverywhere(List<String> brokers, Door door) {
   private static final String HANDLES = "handles";
   private static final String LEFT = "left";
   private static final String REFUSED = "refused";
-  private static final List<String> LISTED = List.of("transactions", "events", "proposals");
+  private static final List<String> LISTED =
+      List.of("transactions", "events", "proposals", "sagas");
   private static final List<String> COUNTED = List.of("count", "repeated", "proposed");
   private static final JsonMapper JSON = new JsonMapper();
 

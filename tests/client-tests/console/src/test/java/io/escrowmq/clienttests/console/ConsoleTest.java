@@ -25,6 +25,7 @@ final class ConsoleTest {
       Map.ofEntries(
           Map.entry("overview", "to acknowledge"),
           Map.entry("transactions?state=PARKED", "transfer-1"),
+          Map.entry("sagas?key=trip-1", "trip-1"),
           Map.entry("topics", "orders"),
           Map.entry("topics/orders", "order-1"),
           Map.entry("groups", "mailer"),
@@ -133,6 +134,24 @@ final class ConsoleTest {
     browser.seesNoMore("order-3");
     browser.click("order-2");
     browser.sees("visible", "<b>gift</b>");
+  }
+
+  @Test
+  void answersForAStepOfASagaAndTurnsItBack() {
+    browser.open("sagas");
+    browser.click("trip-1");
+    browser.click(By.cssSelector(".steps summary"));
+    browser.sees("being done", "<b>Oslo</b>", "command sent");
+    browser.click("Mark book-flight done…");
+    browser.write("answer", "{\"seat\":\"7A\"}");
+    browser.write("reason", "ticket 8");
+    browser.sees("saga answer --step=book-flight --outcome=done");
+    browser.click("Mark book-flight done");
+    browser.sees("7A", "flight done by admin: ticket 8");
+    browser.click("Turn back…");
+    browser.write("reason", "ticket 9");
+    browser.click("Turn back");
+    browser.sees("turning back", "undo sent", "Mark book-hotel undone");
   }
 
   @Test

@@ -53,6 +53,12 @@ final class Evening implements AutoCloseable {
 
   private final BlockingQueue<String> stocked = new LinkedBlockingQueue<>();
 
+  private static final String TRIP =
+      """
+      {"saga":"travel","key":"trip-1","steps":[{"name":"book-flight","command":{"to":"<b>Oslo</b>"}},
+       {"name":"book-hotel","command":{"nights":2}},{"name":"take-payment","command":{"cents":31900},"pivot":true}]}\
+      """;
+
   private Evening(ServerProcess server) {
     this.server = server;
   }
@@ -103,6 +109,7 @@ final class Evening implements AutoCloseable {
     producer.start();
     clients.add(producer::shutdown);
     producer.sendMessageInTransaction(message("transfers", "transfer-1"), null);
+    producer.send(new Message("EMQ_SAGA", TRIP.getBytes(UTF_8)));
     for (int order = 1; order <= LETTERS; order++) {
       producer.send(message("orders", "order-" + order));
       producer.send(message("mails", "mail-" + order));

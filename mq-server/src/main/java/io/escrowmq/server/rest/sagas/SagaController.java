@@ -1,0 +1,205 @@
+package io.escrowmq.server.rest.sagas;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.DecisionByHand;
+import io.escrowmq.server.rest.Doors;
+import io.escrowmq.server.rest.Needs;
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.protocol.sagas.SagaWish;
+import io.escrowmq.spi.protocol.security.Role;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Sagas, and what operators do about them. */
+@RestController
+@Needs(Role.LOOK)
+@RequestMapping("/api/v1/sagas")
+record SagaController(Doors doors, RestCaller caller) {
+  private static final int DEFAULT_LIMIT = 100;
+
+  /**
+   * Which sagas are wanted.
+   *
+   * @param status {@code parked}, {@code failing}, {@code turning-back}, {@code running}, {@code
+   *     complete}, {@code undone}, several separated by commas; absent: open ones, or with a key
+   *     all
+   * @param saga their name
+   */
+  record Question(
+      @Nullable String status,
+      @Nullable String saga,
+      @Nullable String key,
+      @Nullable Integer limit,
+      @Nullable String cursor) {}
+
+  /**
+   * An answer.
+   *
+   * @param complete false if there may be more: go on with {@code nextCursor}
+   */
+  record Found(List<SagaView> sagas, boolean complete, @Nullable String nextCursor) {}
+
+  /**
+   * Who wants something, and why.
+   *
+   * @param reason kept in the audit record
+   * @param operator as name@host, where the server does not ask its users
+   */
+  record Wish(@Nullable String reason, @Nullable String operator) {}
+
+  /**
+   * An answer by hand.
+   *
+   * @param outcome {@code done}, {@code refused}, {@code undone} or {@code confirmed}
+   * @param answer for {@code done}: what the step would have answered, as a text of JSON
+   * @param reason kept in the audit record
+   * @param operator as name@host, where the server does not ask its users
+   */
+  record ByHand(
+      @Nullable String step,
+      @Nullable String outcome,
+      @Nullable String answer,
+      @Nullable String reason,
+      @Nullable String operator) {}
+
+  /**
+   * What came of a wish.
+   *
+   * @param outcome "applied", or "proposed" if it waits for a second operator
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Steered(
+      String outcome, @Nullable SagaStatus status, SagaView.@Nullable Proposal proposal) {}
+
+  /**
+   * Sagas: parked, failing, turning back and running ones, oldest first; then ended ones, newest
+   * first.
+   */
+  @GetMapping
+  Found list(Question question) {
+    String key = Objects.requireNonNullElse(question.key(), "");
+    SagaDesk.Page page =
+        desk()
+            .list(
+                new SagaDesk.Query(
+                    statuses(Objects.requireNonNullElse(question.status(), ""), !key.isEmpty()),
+                    Objects.requireNonNullElse(question.saga(), ""),
+                    key,
+                    Objects.requireNonNullElse(question.limit(), DEFAULT_LIMIT),
+                    Optional.ofNullable(question.cursor()).filter(it -> !it.isBlank())));
+    return new Found(
+        page.entries().stream().map(SagaView::of).toList(),
+        page.cursor().isEmpty(),
+        page.cursor().orElse(null));
+  }
+
+  private static Set<SagaStatus> statuses(String text, boolean endedToo) {
+    List<SagaStatus> all = List.of(SagaStatus.values());
+    return text.isBlank()
+        ? all.stream().filter(it -> endedToo || it.isOpen()).collect(Collectors.toSet())
+        : Stream.of(text.split(",", -1))
+            .map(word -> named("status", word, all))
+            .collect(Collectors.toSet());
+  }
+
+  private static <E extends Enum<E>> E named(String what, String word, List<E> possible) {
+    String name = word.strip().toUpperCase(Locale.ROOT).replace('-', '_').replace(' ', '_');
+    return possible.stream()
+        .filter(it -> it.name().equals(name))
+        .findFirst()
+        .orElseThrow(() ->
+            ApiException.invalid(
+                "'" + what + "' cannot be '" + word + "'",
+                "Use one of "
+                    + possible.toString().toLowerCase(Locale.ROOT).replace('_', '-')
+                    + "."));
+  }
+
+  /** A saga, its commands and answers, and what happened to it. */
+  @GetMapping("/{id}")
+  SagaView.Details show(@PathVariable String id) {
+    return SagaView.Details.of(desk().find(id).orElseThrow(() -> notFound(id)));
+  }
+
+  /** Sends what waits for an answer again, at once; also of a parked saga. */
+  @Needs(Role.OPERATE)
+  @PostMapping("/{id}/retry")
+  ResponseEntity<Steered> retry(@PathVariable String id, @RequestBody Wish wish) {
+    return steer(id, SagaWish.of(SagaWish.Kind.RETRY), wish);
+  }
+
+  /**
+   * Turns it back, as if its time limit had passed; where the four-eyes rule is on, proposes or
+   * confirms that.
+   */
+  @Needs(Role.SETTLE)
+  @PostMapping("/{id}/turn-back")
+  ResponseEntity<Steered> turnBack(@PathVariable String id, @RequestBody Wish wish) {
+    return steer(id, SagaWish.of(SagaWish.Kind.TURN_BACK), wish);
+  }
+
+  /** Answers for a step; where the four-eyes rule is on, proposes or confirms that. */
+  @Needs(Role.SETTLE)
+  @PostMapping("/{id}/answer")
+  ResponseEntity<Steered> answer(@PathVariable String id, @RequestBody ByHand hand) {
+    SagaWish.Kind kind =
+        named(
+            "outcome",
+            Objects.requireNonNullElse(hand.outcome(), ""),
+            Stream.of(SagaWish.Kind.values()).filter(SagaWish.Kind::answers).toList());
+    SagaWish wish =
+        new SagaWish(
+            kind,
+            Objects.requireNonNullElse(hand.step(), ""),
+            Objects.requireNonNullElse(hand.answer(), ""));
+    return steer(id, wish, new Wish(hand.reason(), hand.operator()));
+  }
+
+  /** Takes back what was proposed about a saga. */
+  @Needs(Role.SETTLE)
+  @PostMapping("/{id}/withdraw")
+  ResponseEntity<Steered> withdraw(@PathVariable String id, @RequestBody Wish wish) {
+    return steer(id, SagaWish.of(SagaWish.Kind.WITHDRAW), wish);
+  }
+
+  private ResponseEntity<Steered> steer(String id, SagaWish wish, Wish by) {
+    return switch (desk()
+        .steer(id, wish, caller.operator(by.operator()), DecisionByHand.reason(by.reason()))) {
+      case SagaDesk.Verdict.Applied it ->
+          ResponseEntity.ok(new Steered("applied", it.status(), null));
+      case SagaDesk.Verdict.Proposed it ->
+          ResponseEntity.accepted()
+              .body(new Steered("proposed", null, SagaView.Proposal.of(it.proposal())));
+      case SagaDesk.Verdict.Refused it ->
+          throw ApiException.conflict("SAGA_REFUSES", "Nothing was done: " + it.why(), it.remedy());
+      case SagaDesk.Verdict.NotFound _ -> throw notFound(id);
+    };
+  }
+
+  private static ApiException notFound(String id) {
+    return ApiException.notFound(
+        "SAGA_NOT_FOUND",
+        "There is no saga " + id,
+        "Sagas are kept for 7 days after their end. Find an id with 'mq saga list --saga NAME --key KEY'.");
+  }
+
+  private SagaDesk desk() {
+    return doors.current().operations().sagaDesk();
+  }
+}
