@@ -63,7 +63,7 @@ final class LightCampaignTest {
     }
   }
 
-  private static Duration killLeader(ReplicatedServers servers, int member) {
+  static Duration killLeader(ReplicatedServers servers, int member) {
     long before = System.nanoTime();
     servers.server(member).kill();
     servers.awaitServedWithout(member);
@@ -74,20 +74,25 @@ final class LightCampaignTest {
   }
 
   private List<String> alone(int rounds, String... storage) throws Exception {
+    try (ServerProcess server = startAsking(directory, storage)) {
+      return new LightCampaign(server.nameServer()).run(rounds, killerOf(server));
+    }
+  }
+
+  /** One that asks about open transactions soon, and for ever. */
+  static ServerProcess startAsking(Path directory, String... storage) {
     List<String> settings = new ArrayList<>(List.of(storage));
     settings.add("--escrowmq.transactions.check-first=1s");
     settings.add("--escrowmq.transactions.check-interval=1s");
     settings.add("--escrowmq.transactions.check-max=0");
-    try (ServerProcess server =
-        ServerProcess.startQuickly(ServerProcess.jar(), directory.resolve("data"), settings)) {
-      return new LightCampaign(server.nameServer())
-          .run(
-              rounds,
-              _ -> {
-                server.kill();
-                server.restart();
-                return Duration.ZERO;
-              });
-    }
+    return ServerProcess.startQuickly(ServerProcess.jar(), directory.resolve("data"), settings);
+  }
+
+  static LightCampaign.Killer killerOf(ServerProcess server) {
+    return _ -> {
+      server.kill();
+      server.restart();
+      return Duration.ZERO;
+    };
   }
 }
