@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Heartbeat;
@@ -17,8 +18,10 @@ import io.escrowmq.spi.protocol.letters.MessageDesk.Course;
 import io.escrowmq.spi.protocol.letters.MessageDesk.DelayedPage;
 import io.escrowmq.spi.protocol.letters.MessageDesk.Event;
 import io.escrowmq.spi.protocol.letters.MessageDesk.State;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
@@ -52,6 +55,24 @@ final class LetterDeskTest {
   @AfterEach
   void close() {
     fixture.close();
+  }
+
+  /** Else it would start a saga whose topics nobody has asked the rights for. */
+  @Test
+  void aLetterThatSaysItIsFromTheTopicOfSagasDoesNotGoThere() {
+    String start = "{\"saga\":\"s\",\"key\":\"k\",\"steps\":[{\"name\":\"a\",\"command\":1}]}";
+    fixture.send(SagaDesk.TOPIC, start);
+    fixture.send(
+        Requests.to("%RETRY%g")
+            .property(MessageProperties.RETRY_TOPIC, SagaDesk.TOPIC)
+            .reconsumed(1, 1)
+            .body(start));
+
+    fixture.restart();
+    join("g", "orders");
+    assertThatThrownBy(() -> desk().resend(order(false, 0)))
+        .hasMessageContaining("belongs to the system");
+    assertThat(fixture.messages(SagaDesk.TOPIC, 0)).hasSize(1);
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.saga.coordinator.Digests;
+import io.escrowmq.broker.topics.Topics;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
@@ -19,6 +19,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.IOException;
 import java.time.Duration;
@@ -55,7 +56,11 @@ final class SagaTest {
 
   private String start(String key) {
     fixture.send(SagaDesk.TOPIC, startOf(key, STEPS));
-    return Digests.sagaId("travel", key);
+    return desk()
+        .list(new SagaDesk.Query(Set.of(SagaStatus.values()), "travel", key, 1, Optional.empty()))
+        .entries()
+        .getFirst()
+        .id();
   }
 
   private List<Message> messages(String topic) {
@@ -86,11 +91,9 @@ final class SagaTest {
     }
   }
 
-  /** In one leap, as for a server that was down. */
+  /** In one leap. */
   private void pass(Duration time) {
-    fixture.broker.close();
     fixture.time.advance(time);
-    fixture.restart();
     fixture.pass(Duration.ofMillis(300));
   }
 
@@ -156,6 +159,36 @@ final class SagaTest {
     pass(Duration.ofMinutes(61));
     assertThat(status(silent)).isEqualTo(SagaStatus.TURNING_BACK);
     assertThat(asked("flight")).containsExactlyInAnyOrder("do", "do", "undo");
+  }
+
+  /** So it is after the restore of a backup, of whose sagas the services know more. */
+  @Test
+  void aTimeLimitThatPassedWhileTheServerWasDownUndoesNothingAtOnce() {
+    String id = start("t-1");
+    fixture.broker.close();
+    fixture.time.advance(Duration.ofHours(5));
+    fixture.restart();
+
+    pass(Duration.ofMinutes(59));
+    assertThat(status(id)).isEqualTo(SagaStatus.RUNNING);
+    pass(Duration.ofMinutes(2));
+    assertThat(status(id)).isEqualTo(SagaStatus.TURNING_BACK);
+  }
+
+  @Test
+  void aTopicThatAnApplicationHadBeforeStaysItsOwn() {
+    BrokerFixture.get(
+        fixture.storage.write(WriteBatch.of(Topics.putOf(TopicConfig.of(SagaDesk.TOPIC, 2)))));
+    fixture.restart();
+    fixture.send(SagaDesk.TOPIC, "hello");
+    fixture.send(SagaDesk.TOPIC, startOf("t-1", STEPS));
+    pass(Duration.ofSeconds(1));
+    assertThat(asked("flight")).isEmpty();
+    assertThat(figure("events-waiting")).isZero();
+
+    fixture.broker.topics().delete(SagaDesk.TOPIC);
+    start("t-1");
+    assertThat(asked("flight")).containsExactly("do");
   }
 
   @Test
@@ -356,7 +389,7 @@ final class SagaTest {
   void aStoreThatAnnouncesNothingIsAsked() {
     fixture.close();
     fixture = new BrokerFixture(BrokerSettings.DEFAULT, Set.of());
-    start("t-1");
+    fixture.send(SagaDesk.TOPIC, startOf("t-1", STEPS));
     fixture.pass(Duration.ofMillis(50));
 
     assertThat(asked("flight")).containsExactly("do");

@@ -74,7 +74,7 @@ public final class EscrowSagas {
    * {@code NAME-compose}.
    */
   public Subscription serve(Saga<?> saga) {
-    String topic = saga.name() + "-compose";
+    String topic = saga.composeTopic();
     return serve(Listening.to(topic, topic), request -> saga.compose(request, payloads));
   }
 

@@ -1,5 +1,7 @@
 package io.escrowmq.saga;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.escrowmq.light.internal.Json;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +36,9 @@ public final class Saga<T> {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|-]{1,100}");
   private static final int MOST_STEPS = 64;
+  private static final int MOST_SIDE_BY_SIDE = 16;
   private static final int LONGEST_KEY = 255;
+  private static final int MOST_START_BYTES = 1 << 20;
 
   private final String name;
   private final Class<T> input;
@@ -150,9 +154,12 @@ public final class Saga<T> {
     if (steps.stream().anyMatch(it -> it.name().equals(step))) {
       throw twice(step);
     }
+    if (List.of(TOPIC, endTopic(), composeTopic()).contains(step)) {
+      throw new IllegalArgumentException("no step of saga " + name + " can be called " + step);
+    }
     if (steps.size() == MOST_STEPS || !fits(place)) {
       throw new IllegalArgumentException(
-          "saga %s cannot have the step %s there: it has up to %s steps and one pivot, which runs alone; the first step has nothing to run together with"
+          "saga %s cannot have the step %s there: it has up to %s steps, 16 of them side by side, and one pivot, which runs alone; the first step has nothing to run together with"
               .formatted(name, step, MOST_STEPS));
     }
     List<Part<T>> all = new ArrayList<>(steps);
@@ -163,7 +170,12 @@ public final class Saga<T> {
   private boolean fits(Place place) {
     return switch (place) {
       case NEXT -> true;
-      case TOGETHER -> !steps.isEmpty() && steps.get(steps.size() - 1).place() != Place.PIVOT;
+      case TOGETHER ->
+          !steps.isEmpty()
+              && steps.get(steps.size() - 1).place() != Place.PIVOT
+              && steps.stream()
+                  .skip(Math.max(0, steps.size() - MOST_SIDE_BY_SIDE + 1))
+                  .anyMatch(it -> it.place() != Place.TOGETHER);
       case PIVOT -> steps.stream().noneMatch(it -> it.place() == Place.PIVOT);
     };
   }
@@ -182,20 +194,32 @@ public final class Saga<T> {
     return name + "-ended";
   }
 
+  String composeTopic() {
+    return name + "-compose";
+  }
+
   /** Whether it has functions with two parameters, which the application has to serve. */
   public boolean composes() {
     return !later.isEmpty();
   }
 
   /**
-   * The body of the message to {@link #TOPIC} that starts one.
+   * The body of the message to {@link #TOPIC} that starts one. What a server would refuse of it is
+   * refused here: one that is enqueued in a database reaches the server only after the commit.
    *
    * @param key tells it from others with this name: 1 to 255 characters
    */
   public String startOf(String key, T value, SagaJson json) {
-    if (steps.isEmpty() || key.isEmpty() || key.length() > LONGEST_KEY) {
+    if (steps.isEmpty()
+        || key.isEmpty()
+        || key.length() > LONGEST_KEY
+        || key.codePoints().anyMatch(Saga::isNoLetter)) {
       throw new IllegalArgumentException(
-          "saga " + name + " needs a step, and a key of 1 to " + LONGEST_KEY + " characters");
+          "saga "
+              + name
+              + " needs a step, and a key of 1 to "
+              + LONGEST_KEY
+              + " characters without control characters");
     }
     Payloads payloads = new Payloads(json);
     StringJoiner all = new StringJoiner(",", "[", "]");
@@ -204,14 +228,24 @@ public final class Saga<T> {
         steps.stream().anyMatch(it -> it.atStart() == null)
             ? ",\"input\":" + payloads.write("the input of " + name, value)
             : "";
-    return "{\"saga\":"
-        + Json.quote(name)
-        + ",\"key\":"
-        + Json.quote(key)
-        + kept
-        + ",\"steps\":"
-        + all
-        + "}";
+    String start =
+        "{\"saga\":"
+            + Json.quote(name)
+            + ",\"key\":"
+            + Json.quote(key)
+            + kept
+            + ",\"steps\":"
+            + all
+            + "}";
+    if (start.getBytes(UTF_8).length > MOST_START_BYTES) {
+      throw new IllegalArgumentException(
+          "the commands of saga " + name + " have more than 1 MiB together: send references");
+    }
+    return start;
+  }
+
+  private static boolean isNoLetter(int codePoint) {
+    return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
   }
 
   private String startOf(Part<T> step, T value, Payloads payloads) {

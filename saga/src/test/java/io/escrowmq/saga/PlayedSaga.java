@@ -40,7 +40,7 @@ final class PlayedSaga {
   private SagaEnd end;
 
   List<String> start(String body) throws IOException {
-    return write(Turn.start((Event.Start) read(body), "secret", nowMs));
+    return write(Turn.start((Event.Start) read(body), "0".repeat(32), "secret", nowMs));
   }
 
   List<String> answer(String body) throws IOException {
@@ -55,7 +55,7 @@ final class PlayedSaga {
       return List.of();
     }
     timers.removeFirst();
-    return write(turn().tick());
+    return write(turn().tick(0));
   }
 
   /** Waits for the next timer; only a parked saga has none, and needs an operator. */

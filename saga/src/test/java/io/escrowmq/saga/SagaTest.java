@@ -53,6 +53,18 @@ final class SagaTest {
     assertThatThrownBy(() -> decided.step("b", it -> it).within(Duration.ofMinutes(1)))
         .hasMessageContaining("after the pivot");
     assertThatThrownBy(() -> EMPTY.step("a b", it -> it)).hasMessageContaining("no name");
+    assertThatThrownBy(() -> EMPTY.step("s-ended", it -> it)).hasMessageContaining("can be called");
+    assertThatThrownBy(() -> decided.startOf("k\n", "x", new Jackson()))
+        .hasMessageContaining("control characters");
+    Saga<String> wide = EMPTY.step("first", it -> it);
+    for (int i = 1; i < 16; i++) {
+      wide = wide.together("s" + i, it -> it);
+    }
+    Saga<String> widest = wide;
+    assertThatThrownBy(() -> widest.together("more", it -> it))
+        .hasMessageContaining("side by side");
+    assertThatThrownBy(() -> widest.startOf("k", "x".repeat(100_000), new Jackson()))
+        .hasMessageContaining("1 MiB");
     assertThatThrownBy(() -> decided.startOf("k", "x".repeat(300_000), new Jackson()))
         .hasMessageContaining("256 KiB");
   }

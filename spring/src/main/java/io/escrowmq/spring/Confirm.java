@@ -5,12 +5,14 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * A method that makes what a {@link SagaStep} has reserved final, when all steps of the saga are
  * done. It is called as an {@link Undo} is.
  */
 @Documented
+@Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Confirm {

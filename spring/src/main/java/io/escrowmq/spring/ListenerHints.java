@@ -11,8 +11,8 @@ import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 
 /**
- * What an application that is processed ahead of time knows about a listener: its method is called
- * by reflection, its payload is read and its answer written that way.
+ * What an application that is processed ahead of time knows about a listener or a step: its method
+ * is called by reflection, its payload is read and its answer written that way.
  */
 final class ListenerHints implements ReflectiveProcessor {
 

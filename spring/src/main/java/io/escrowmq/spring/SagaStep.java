@@ -8,6 +8,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * A method that does a step of sagas. Its first parameter is the command; another may be a {@link
@@ -16,6 +17,7 @@ import java.lang.annotation.Target;
  * no; after any other exception it is tried again.
  */
 @Documented
+@Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface SagaStep {

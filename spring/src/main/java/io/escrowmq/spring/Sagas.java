@@ -9,11 +9,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Starts sagas. Within a transaction a saga begins exactly if that commits. Thread-safe. */
 public class Sagas {
-  private final EscrowTemplate template;
+  private final Supplier<EscrowTemplate> template;
   private final Supplier<SagaJson> json;
 
-  /** Over a template, whose interceptors see the starts. */
-  public Sagas(EscrowTemplate template, Supplier<SagaJson> json) {
+  /** Over a template, whose interceptors see the starts. Asks for nothing before the first one. */
+  public Sagas(Supplier<EscrowTemplate> template, Supplier<SagaJson> json) {
     this.template = template;
     this.json = json;
   }
@@ -27,7 +27,7 @@ public class Sagas {
    * @throws SendFailedException as {@link EscrowTemplate#send}
    */
   public <T> void start(Saga<T> saga, String key, T input) {
-    OutgoingMessage start = template.to(Saga.TOPIC);
+    OutgoingMessage start = template.get().to(Saga.TOPIC);
     // By an ordering key a repetition comes to the broker that knows the first start. A transaction
     // has its broker already.
     if (!TransactionSynchronizationManager.isActualTransactionActive()) {

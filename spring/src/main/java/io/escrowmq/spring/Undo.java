@@ -6,6 +6,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * A method that takes the effect of a {@link SagaStep} back, in a transaction as that has. It gets
@@ -13,6 +14,7 @@ import java.lang.annotation.Target;
  * cannot refuse: it is tried until it succeeds.
  */
 @Documented
+@Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Undo {

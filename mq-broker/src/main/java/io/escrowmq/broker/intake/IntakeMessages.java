@@ -17,7 +17,6 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
@@ -128,9 +127,9 @@ public final class IntakeMessages {
   }
 
   /** The topic of a row, and those to which it has a saga send. */
-  public static List<String> topicsOf(IntakeRow row) {
+  public List<String> topicsOf(IntakeRow row) {
     List<String> all = new ArrayList<>(List.of(row.topic()));
-    if (row.topic().equals(SagaDesk.TOPIC) && row.defect().isEmpty()) {
+    if (topics.isOfSagas(row.topic()) && row.defect().isEmpty()) {
       all.addAll(SagaChecks.read(row.body(), 0).topics());
     }
     return all;

@@ -238,7 +238,7 @@ public final class IntakeMover implements Runnable {
     for (IntakeRow row : rows) {
       try {
         if (mayGo(row)) {
-          IntakeMessages.topicsOf(row).forEach(topics::check);
+          world.messages().topicsOf(row).forEach(topics::check);
           planned.add(world.messages().plan(row, source.orElseThrow()));
         }
       } catch (BrokerException e) {

@@ -74,11 +74,12 @@ record SentAgain(MessageLog log, Topics topics, Encoder encoder) {
                         .formatted(letter.queueOffset(), letter.queueId()),
                     "Send its content to the right topic as a new message."));
     TopicConfig topic = topics.require(name);
-    if (!topic.writable()) {
+    Topics.requireWritable(topic);
+    if (topics.isSystemName(name)) { // a letter says itself where it is from
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
-          "topic " + name + " does not accept messages",
-          "Give it the write permission first.");
+          "the topic " + name + " belongs to the system, and takes no dead letters",
+          "Send its content as a new message, which is checked.");
     }
     int queue =
         letter

@@ -14,7 +14,6 @@ import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.Topics;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -64,7 +63,7 @@ public record UnreadMessages(
     }
     TopicReaders readers = readersOf(queues);
     for (QueueId queue : queues) {
-      if (queue.topic().equals(SagaDesk.TOPIC)) {
+      if (topics.isOfSagas(queue.topic())) {
         read.put(queue, SagaEngine.readUntil(storage.tables()));
       } else if (isInternal(queue.topic())) {
         read.put(queue, Long.MAX_VALUE);

@@ -39,6 +39,11 @@ final class SagaBatch implements Payloads {
 
   private static final int MOST_SAGAS = 256;
 
+  /**
+   * Of all its turns: a clock that is put back must not take back what a timer was found due by.
+   */
+  final long nowMs;
+
   private final SagaEngine.World world;
   private final SagaCache cache;
   private final SagaFigures figures;
@@ -49,7 +54,6 @@ final class SagaBatch implements Payloads {
   private final List<Runnable> afterwards = new ArrayList<>();
   private long offset;
   private long bytes;
-  private long earliestTimerMs = Saga.NEVER;
 
   /** A saga, and where it is listed in the store; nowhere if it is new. */
   private static final class Touched {
@@ -67,6 +71,7 @@ final class SagaBatch implements Payloads {
 
   SagaBatch(SagaEngine.World world, SagaCache cache, SagaFigures figures) {
     this.world = world;
+    this.nowMs = world.background().time().nowMs();
     this.cache = cache;
     this.figures = figures;
     this.offset = figures.progress.offset();
@@ -87,7 +92,7 @@ final class SagaBatch implements Payloads {
   }
 
   Turn turn(Saga saga) {
-    return new Turn(saga, this, world.background().time().nowMs());
+    return new Turn(saga, this, nowMs);
   }
 
   void add(Turn.Effects effects) {
@@ -109,7 +114,8 @@ final class SagaBatch implements Payloads {
       afterwards.add(() -> world.counters().sent(letter.topic(), 1, size));
     }
     if (effects.timerAtMs() != Saga.NEVER) {
-      earliestTimerMs = Math.min(earliestTimerMs, effects.timerAtMs());
+      afterwards.add(
+          () -> figures.nextTimerMs = Math.min(figures.nextTimerMs, effects.timerAtMs()));
       add(
           new Mutation.Put(
               SagaTables.TIMERS, SagaTables.timerKey(effects.timerAtMs(), saga.id()), Bytes.EMPTY));
@@ -169,10 +175,8 @@ final class SagaBatch implements Payloads {
   /**
    * Writes it, and waits. It is durable whatever the store's setting is: a service must not act on
    * a command that a power cut takes back.
-   *
-   * @return the time of its earliest timer
    */
-  long write() {
+  void write() {
     sagas.values().stream().filter(it -> it.changed).forEach(this::put);
     payloads.forEach((key, json) -> afterwards.add(() -> cache.written(key, json)));
     SagaTables.Progress progress = new SagaTables.Progress(offset, counts);
@@ -181,7 +185,6 @@ final class SagaBatch implements Payloads {
     var _ = Failures.await(world.gate().during(() -> world.storage().write(batch)));
     figures.progress = progress;
     afterwards.forEach(Runnable::run);
-    return earliestTimerMs;
   }
 
   private void put(Touched touched) {

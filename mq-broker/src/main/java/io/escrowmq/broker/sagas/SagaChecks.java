@@ -6,8 +6,10 @@ import io.escrowmq.saga.coordinator.EventReader;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Refuses at the door what the engine could not play, so that its sender hears of it before his own
@@ -16,11 +18,14 @@ import java.nio.ByteBuffer;
 public final class SagaChecks {
   private SagaChecks() {}
 
-  /** For a message to {@link SagaDesk#TOPIC}. */
-  public static void check(SendRequest request, Topics topics) {
-    if (read(request.body(), request.systemFlag()) instanceof Event.Start start) {
-      start.topics().forEach(topics::requireOpenForSend);
-    }
+  /**
+   * The topics that a message to {@link SagaDesk#TOPIC} names as a start; refuses it if one of them
+   * takes no messages.
+   */
+  public static List<TopicConfig> targets(SendRequest request, Topics topics) {
+    return read(request.body(), request.systemFlag()) instanceof Event.Start start
+        ? start.topics().stream().map(topics::requireOpenForSend).toList()
+        : List.of();
   }
 
   /** What a body says; a {@link BrokerException} if it is neither a start nor an answer. */

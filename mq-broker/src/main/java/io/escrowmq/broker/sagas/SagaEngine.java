@@ -5,6 +5,7 @@ import io.escrowmq.broker.runtime.Background;
 import io.escrowmq.broker.runtime.Counters;
 import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.runtime.Gate;
+import io.escrowmq.broker.topics.Topics;
 import io.escrowmq.saga.coordinator.Digests;
 import io.escrowmq.saga.coordinator.Event;
 import io.escrowmq.saga.coordinator.EventReader;
@@ -23,9 +24,7 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
-import io.escrowmq.tx.ServerSecret;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,8 +67,7 @@ public final class SagaEngine implements AutoCloseable {
 
   private final AtomicBoolean looking = new AtomicBoolean();
 
-  /** No timer is earlier. */
-  private volatile long nextTimerMs;
+  private final long servingSinceMs;
 
   /** Null until memory is known to agree with the store, and again after a failure. */
   private @Nullable String secret;
@@ -90,6 +88,7 @@ public final class SagaEngine implements AutoCloseable {
     this.world = world;
     this.tables = new SagaTables(world.storage().tables());
     this.cache = new SagaCache(tables);
+    this.servingSinceMs = world.background().time().nowMs();
   }
 
   /** Goes on where the store is; blocks for one row. */
@@ -97,11 +96,16 @@ public final class SagaEngine implements AutoCloseable {
     if (isUsed()) {
       figures.progress = tables.progress();
       keepLooking();
+    } else if (!world.mail().topics().isOfSagas(SagaDesk.TOPIC)) {
+      LOG.warn(
+          "no saga runs here as long as an application has a topic called {}: move it to another name, and delete it",
+          SagaDesk.TOPIC);
     }
   }
 
   private boolean isUsed() {
-    return world.mail().topics().find(SagaDesk.TOPIC) != null;
+    Topics topics = world.mail().topics();
+    return topics.find(SagaDesk.TOPIC) != null && topics.isOfSagas(SagaDesk.TOPIC);
   }
 
   /** The queue of which it wants to hear, for stores that have to be asked. */
@@ -111,7 +115,7 @@ public final class SagaEngine implements AutoCloseable {
 
   /** A queue has new messages. Never blocks. */
   public void appended(QueueId queue) {
-    if (queue.equals(SagaTables.EVENTS)) {
+    if (queue.equals(SagaTables.EVENTS) && isUsed()) {
       keepLooking();
       if (!troubled) {
         wake();
@@ -139,7 +143,7 @@ public final class SagaEngine implements AutoCloseable {
                 LOOK_MS,
                 () -> {
                   if (!closed) {
-                    if (troubled || nextTimerMs <= nowMs()) {
+                    if (troubled || figures.nextTimerMs <= nowMs()) {
                       wake();
                     }
                     lookLater();
@@ -169,6 +173,7 @@ public final class SagaEngine implements AutoCloseable {
       }
       if (troubled) {
         troubled = false;
+        wakes.incrementAndGet(); // for what came meanwhile, and woke nobody
         LOG.info("sagas go on");
       }
     } catch (RuntimeException e) {
@@ -196,15 +201,14 @@ public final class SagaEngine implements AutoCloseable {
       SagaBatch batch = new SagaBatch(world, cache, figures);
       boolean filled = filling.test(batch);
       if (filled) {
-        long earliestMs = batch.write();
-        nextTimerMs = Math.min(nextTimerMs, earliestMs);
+        batch.write();
       }
       known = true;
       return filled;
     } finally {
       if (!known) {
         secret = null;
-        nextTimerMs = 0;
+        figures.nextTimerMs = 0;
       }
       writing.unlock();
     }
@@ -233,10 +237,13 @@ public final class SagaEngine implements AutoCloseable {
     var _ = Failures.await(world.storage().write(SagaTables.barrier()));
     cache.clear();
     figures.progress = tables.progress();
-    secret = HexFormat.of().formatHex(ServerSecret.derived(tables.tables(), "sagas").orElseThrow());
+    secret = tables.secret();
   }
 
-  /** Answers that are there come before time limits that have passed. */
+  /**
+   * Timers and events in the order of their times: an answer that has waited counts before a later
+   * time limit.
+   */
   private boolean fill(SagaBatch batch) {
     long from = figures.progress.offset();
     try (MessageBatch events =
@@ -245,14 +252,20 @@ public final class SagaEngine implements AutoCloseable {
         lost(batch, from, events.bounds().min());
         return true;
       }
+      List<Message> waiting = events.messages();
+      boolean fired =
+          fire(
+              batch,
+              waiting.isEmpty()
+                  ? batch.nowMs
+                  : Math.min(batch.nowMs, waiting.getFirst().storeTimeMs()));
       long next = from;
-      for (Message event : events.messages()) {
+      for (Message event : waiting) {
         if (!batch.isFull()) {
           take(batch, event);
           batch.readUntil(++next);
         }
       }
-      boolean fired = next >= events.bounds().max() && fire(batch);
       return fired || next > from;
     }
   }
@@ -283,27 +296,30 @@ public final class SagaEngine implements AutoCloseable {
       setAside(batch, message, String.valueOf(e.getMessage()));
       return;
     }
-    Optional<Saga> saga = batch.saga(event.sagaId());
     switch (event) {
-      case Event.Start start ->
-          batch.add(
-              saga.map(it -> batch.turn(it).startAgain(start))
-                  .orElseGet(() -> Turn.start(start, secretOf(message, start), nowMs())));
+      case Event.Start start -> begin(batch, message, start);
       case Event.Answer answer ->
-          saga.filter(answer.token()::isOf)
+          batch
+              .saga(answer.token().sagaId())
+              .filter(answer.token()::isOf)
               .ifPresentOrElse(
                   it -> batch.add(batch.turn(it).answer(answer)),
                   () -> setAside(batch, message, "no saga of this broker has its token"));
     }
   }
 
-  /** The same if a restored store reads the start again, so that services know their steps. */
-  private String secretOf(Message message, Event.Start start) {
-    return Digests.of(
-        Objects.requireNonNull(secret),
-        start.sagaId(),
-        message.uniqueKey().orElse(""),
-        Long.toString(message.bornTimeMs()));
+  private void begin(SagaBatch batch, Message message, Event.Start start) {
+    String ofStore = Objects.requireNonNull(secret);
+    String id = Digests.sagaId(ofStore, start.saga(), start.key());
+    // The same if a restored store reads the start again, so that services know their steps.
+    String own =
+        Digests.of(
+            ofStore, id, message.uniqueKey().orElse(""), Long.toString(message.bornTimeMs()));
+    batch.add(
+        batch
+            .saga(id)
+            .map(it -> batch.turn(it).startAgain(start))
+            .orElseGet(() -> Turn.start(start, id, own, batch.nowMs)));
   }
 
   private void setAside(SagaBatch batch, Message message, String why) {
@@ -321,24 +337,23 @@ public final class SagaEngine implements AutoCloseable {
     });
   }
 
-  private boolean fire(SagaBatch batch) {
-    long nowMs = nowMs();
-    if (nextTimerMs > nowMs) {
+  private boolean fire(SagaBatch batch, long untilMs) {
+    if (figures.nextTimerMs > untilMs) {
       return false;
     }
-    List<SagaTables.Dated> timers = tables.timers(nextTimerMs, ROWS_AT_ONCE);
+    List<SagaTables.Dated> timers = tables.timers(figures.nextTimerMs, ROWS_AT_ONCE);
     boolean fired = false;
     for (SagaTables.Dated timer : timers) {
-      nextTimerMs = timer.atMs();
-      if (timer.atMs() > nowMs || batch.isFull()) {
+      figures.nextTimerMs = timer.atMs();
+      if (timer.atMs() > untilMs || batch.isFull()) {
         return fired;
       }
       batch.add(new Mutation.Delete(SagaTables.TIMERS, timer.key()));
-      batch.saga(timer.id()).ifPresent(saga -> batch.add(batch.turn(saga).tick()));
+      batch.saga(timer.id()).ifPresent(saga -> batch.add(batch.turn(saga).tick(servingSinceMs)));
       fired = true;
     }
     if (timers.size() < ROWS_AT_ONCE) {
-      nextTimerMs = Saga.NEVER;
+      figures.nextTimerMs = Saga.NEVER;
     }
     return fired;
   }
@@ -366,7 +381,7 @@ public final class SagaEngine implements AutoCloseable {
   public void addTo(Map<String, Long> statistics) {
     figures.addTo(statistics);
     try {
-      figures.addWaiting(statistics, world.storage(), nowMs());
+      figures.addWaiting(statistics, world.storage(), isUsed(), nowMs());
     } catch (StorageException e) {
       // The store's health tells why.
       world.counters().backgroundErrors.increment();

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is counted of sagas. Thread-safe. */
+/** How far the engine is, and what is counted of sagas. Thread-safe. */
 final class SagaFigures {
   private static final Logger LOG = LoggerFactory.getLogger(SagaFigures.class);
 
@@ -22,6 +22,9 @@ final class SagaFigures {
   final LongAdder conflicts = new LongAdder();
   final LongAdder setAside = new LongAdder();
   volatile SagaTables.Progress progress = SagaTables.Progress.NONE;
+
+  /** No timer is earlier. Written by whoever makes a batch. */
+  volatile long nextTimerMs;
 
   private final LongAdder started = new LongAdder();
   private final LongAdder completed = new LongAdder();
@@ -67,7 +70,7 @@ final class SagaFigures {
   }
 
   /** Reads the store, if it has sagas. */
-  void addWaiting(Map<String, Long> statistics, Storage storage, long nowMs) {
+  void addWaiting(Map<String, Long> statistics, Storage storage, boolean used, long nowMs) {
     SagaTables.Progress now = progress;
     long oldestMs = nowMs;
     for (SagaStatus status : SagaStatus.values()) {
@@ -77,7 +80,8 @@ final class SagaFigures {
       }
     }
     statistics.put("sagas-oldest-ms", nowMs - oldestMs);
-    long waiting = Math.max(0, storage.log().bounds(SagaTables.EVENTS).max() - now.offset());
+    long waiting =
+        used ? Math.max(0, storage.log().bounds(SagaTables.EVENTS).max() - now.offset()) : 0;
     statistics.put("sagas-events-waiting", waiting);
     statistics.put(
         "sagas-oldest-event-ms", waiting == 0 ? 0 : waitedMs(storage.log(), now.offset(), nowMs));

@@ -12,6 +12,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.tx.ServerSecret;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.EnumMap;
@@ -51,6 +52,11 @@ record SagaTables(Tables tables) implements Payloads {
 
   /** A saga at a time: a timer, or a line of the list. */
   record Dated(long atMs, String id, Bytes key) {}
+
+  /** Of the store: ids and tokens are made of it. */
+  String secret() {
+    return HexFormat.of().formatHex(ServerSecret.derived(tables, "sagas").orElseThrow());
+  }
 
   Optional<Saga> saga(String id) {
     return tables.get(SAGAS, Bytes.utf8(id)).map(row -> SAGA_ROW.read(row, SagaRow::read));

@@ -52,7 +52,8 @@ public record StoredSagaDesk(
           if (query.saga().isEmpty() || query.key().isEmpty()) {
             return walk(query);
           }
-          Optional<Saga> only = tables().saga(Digests.sagaId(query.saga(), query.key()));
+          Optional<Saga> only =
+              tables().saga(Digests.sagaId(tables().secret(), query.saga(), query.key()));
           return new Page(
               only.map(Saga::entry).filter(it -> isWanted(it, query)).stream().toList(),
               Optional.empty());
@@ -169,7 +170,9 @@ public record StoredSagaDesk(
 
   @Override
   public List<String> topicsOf(ByteBuffer body, int systemFlag) {
-    return SagaChecks.read(body, systemFlag).topics();
+    return world.mail().topics().isOfSagas(TOPIC)
+        ? SagaChecks.read(body, systemFlag).topics()
+        : List.of();
   }
 
   private SagaTables tables() {

@@ -11,7 +11,6 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
@@ -52,8 +51,9 @@ public final class SendChecks {
    */
   public QueueId queueFor(SendRequest request, TopicConfig topic) {
     Topics.requireWritable(topic);
-    if (topic.name().equals(SagaDesk.TOPIC)) {
-      SagaChecks.check(request, topics);
+    if (topics.isOfSagas(topic.name())) {
+      SagaChecks.targets(request, topics)
+          .forEach(target -> checkKind(target, new PropertyScan("")));
     }
     int queue = request.queue();
     if (queue < 0) {

@@ -27,7 +27,6 @@ import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
@@ -373,7 +372,7 @@ public final class Sending implements SendServices {
     if (TopicNames.isRetry(topic) || TopicNames.isDeadLetter(topic)) {
       throw illegalBatch("a batch cannot go to the retry or dead-letter topic " + topic);
     }
-    if (topic.equals(SagaDesk.TOPIC)) {
+    if (parts.topics().isOfSagas(topic)) {
       throw illegalBatch("a batch cannot go to the topic " + topic);
     }
     int count = request.entries().size();

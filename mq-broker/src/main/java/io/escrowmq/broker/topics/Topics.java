@@ -44,6 +44,17 @@ public final class Topics implements TopicServices {
   private static final TopicConfig AUDIT =
       new TopicConfig(AuditTrail.QUEUE.topic(), 1, 1, TopicConfig.READ, 0, false, Map.of());
 
+  /** By its attribute it is told from a topic that an application had before there were sagas. */
+  private static final TopicConfig OF_SAGAS =
+      new TopicConfig(
+          SagaDesk.TOPIC,
+          1,
+          1,
+          TopicConfig.READ | TopicConfig.WRITE,
+          0,
+          false,
+          Map.of("emq.reader", "sagas"));
+
   private final Storage storage;
   private final BrokerSettings settings;
   private final Predicate<String> knownGroup;
@@ -177,7 +188,7 @@ public final class Topics implements TopicServices {
 
   @Override
   public void delete(String topic) {
-    if (topic.equals(AUDIT.name()) || topic.equals(SagaDesk.TOPIC)) {
+    if (topic.equals(AUDIT.name()) || isOfSagas(topic)) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "the topic " + topic + " belongs to the system",
@@ -227,10 +238,11 @@ public final class Topics implements TopicServices {
       return ensureGroupTopic(topic);
     }
     TopicNames.checkTopic(topic);
+    if (topic.equals(SagaDesk.TOPIC)) {
+      return create(OF_SAGAS);
+    }
     // Tools measure a broker by sending to its name.
-    if (topic.equals(TopicNames.TRACE)
-        || topic.equals(settings.name())
-        || topic.equals(SagaDesk.TOPIC)) {
+    if (topic.equals(TopicNames.TRACE) || topic.equals(settings.name())) {
       return create(TopicConfig.of(topic, INTERNAL_QUEUES));
     }
     TopicConfig like = templateFor(topic, template);
@@ -240,10 +252,15 @@ public final class Topics implements TopicServices {
     return create(new TopicConfig(topic, queues, queues, permission, 0, false, Map.of()));
   }
 
-  /** Refuses a topic to which a client's message could not go at this moment; creates nothing. */
-  public void requireOpenForSend(String topic) {
+  /**
+   * The topic to which a client's message would go at this moment, or what it would be like;
+   * creates nothing.
+   */
+  public TopicConfig requireOpenForSend(String topic) {
     TopicConfig found = topics.find(topic);
-    requireWritable(found != null && !isSystemName(topic) ? found : templateFor(topic, ""));
+    TopicConfig target = found != null && !isSystemName(topic) ? found : templateFor(topic, "");
+    requireWritable(target);
+    return target;
   }
 
   /** Refuses a topic that takes no messages. */
@@ -335,11 +352,20 @@ public final class Topics implements TopicServices {
             "Create the topic, or switch on auto-creation."));
   }
 
+  /** True for the topic that takes starts and answers of sagas, also before the first one. */
+  public boolean isOfSagas(String topic) {
+    if (!topic.equals(SagaDesk.TOPIC)) {
+      return false;
+    }
+    TopicConfig found = topics.find(topic);
+    return found == null || found.equals(OF_SAGAS);
+  }
+
   /** True if the topic belongs to the broker: users do not create it. */
   public boolean isSystemName(String topic) {
     return TopicNames.isReserved(topic)
         || topic.equals(AUDIT.name())
-        || topic.equals(SagaDesk.TOPIC)
+        || isOfSagas(topic)
         || topic.equals(JointTransactions.QUEUE.topic())
         || names.isOwn(topic);
   }

@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -102,6 +103,10 @@ final class NamedSending implements SendServices {
 
   /** Where the choice is the broker's, one of this name's queues. */
   private int innerQueue(SendRequest request) {
+    if (request.topic().equals(SagaDesk.TOPIC)
+        && broker.topics().route(request.topic()).filter(NamedTopics::isShared).isPresent()) {
+      return 0;
+    }
     if (request.queue() >= 0) {
       return share.inner(request.queue());
     }

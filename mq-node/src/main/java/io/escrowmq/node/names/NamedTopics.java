@@ -3,6 +3,7 @@ package io.escrowmq.node.names;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TopicServices;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +17,13 @@ record NamedTopics(BrokerServices broker, Share share, List<String> names)
     if (found.isEmpty() && names.contains(topic)) {
       return Optional.of(TopicConfig.of(topic, share.of(1)));
     }
-    return found.map(share::shown);
+    // Every name takes starts of sagas: a transaction has chosen its broker by its first message.
+    return found.map(it -> isShared(it) ? Share.withQueues(it, share.of(1), 1) : share.shown(it));
+  }
+
+  /** True if every name writes to the topic's only queue. */
+  static boolean isShared(TopicConfig topic) {
+    return topic.name().equals(SagaDesk.TOPIC) && topic.writeQueues() == 1;
   }
 
   @Override

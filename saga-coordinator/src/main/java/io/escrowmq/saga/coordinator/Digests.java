@@ -13,9 +13,9 @@ public final class Digests {
 
   private Digests() {}
 
-  /** A name and a key have one saga at a time. */
-  public static String sagaId(String saga, String key) {
-    return of("saga", saga, key);
+  /** A name and a key have one saga at a time in a store. No two stores have the same id. */
+  public static String sagaId(String storeSecret, String saga, String key) {
+    return of(storeSecret, "saga", saga, key);
   }
 
   /**

@@ -10,9 +10,6 @@ import java.util.Map;
  * wrote it.
  */
 public sealed interface Event {
-  /** Of the saga that it is about. */
-  String sagaId();
-
   /** Those to which its sender has something sent. */
   List<String> topics();
 
@@ -31,11 +28,6 @@ public sealed interface Event {
       String input,
       String digest)
       implements Event {
-    @Override
-    public String sagaId() {
-      return Digests.sagaId(saga, key);
-    }
-
     @Override
     public List<String> topics() {
       List<String> topics = new ArrayList<>();
@@ -64,11 +56,6 @@ public sealed interface Event {
    */
   record Answer(Token token, Result result, String text, boolean followUp, String step)
       implements Event {
-    @Override
-    public String sagaId() {
-      return token.sagaId();
-    }
-
     @Override
     public List<String> topics() {
       return step.isEmpty() ? List.of() : List.of(step);

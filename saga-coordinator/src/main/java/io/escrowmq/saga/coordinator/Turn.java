@@ -20,6 +20,7 @@ public final class Turn {
   private static final long FIRST_PAUSE_MS = 1_000;
   private static final long LONGEST_PAUSE_MS = Duration.ofMinutes(5).toMillis();
   private static final int MOST_DOUBLINGS = 20;
+  private static final long LONGEST_GRACE_MS = Duration.ofHours(1).toMillis();
 
   /** Sooner than the retention drops a command that nobody has read. */
   private static final long SILENCE_MS = Duration.ofDays(1).toMillis();
@@ -64,8 +65,7 @@ public final class Turn {
    *
    * @param secret that nobody can guess, and no other saga has
    */
-  public static Effects start(Event.Start start, String secret, long nowMs) {
-    String id = start.sagaId();
+  public static Effects start(Event.Start start, String id, String secret, long nowMs) {
     List<Step> steps = new ArrayList<>();
     Map<String, String> payloads = new LinkedHashMap<>();
     for (StepPlan plan : start.steps()) {
@@ -215,13 +215,18 @@ public final class Turn {
     }
   }
 
-  /** A timer of the saga is due; it may be one that has lost its reason. */
-  public Effects tick() {
+  /**
+   * A timer of the saga is due; it may be one that has lost its reason.
+   *
+   * @param servingSinceMs when this broker began
+   */
+  public Effects tick(long servingSinceMs) {
     if (saga.isOpen() && saga.wakeAtMs <= nowMs) {
       saga.wakeAtMs = Saga.NEVER;
       changed = true;
     }
     for (Step step : saga.asked()) {
+      allowForOutage(step, servingSinceMs);
       if (step.dueMs() > nowMs) {
         continue;
       }
@@ -236,6 +241,18 @@ public final class Turn {
       }
     }
     return finish();
+  }
+
+  /**
+   * Services get time to answer after a start. The store may be a backup of a saga that has gone on
+   * since: to undo what it knows of would leave the rest.
+   */
+  private void allowForOutage(Step step, long servingSinceMs) {
+    long earliestMs = servingSinceMs + Math.min(step.plan.withinMs(), LONGEST_GRACE_MS);
+    if (step.hasTimeLimit() && step.patienceEndsMs() < earliestMs) {
+      step.sinceMs = earliestMs - step.plan.withinMs();
+      changed = true;
+    }
   }
 
   /** For a step with a time limit. The silence of a pivot is never taken for a no. */

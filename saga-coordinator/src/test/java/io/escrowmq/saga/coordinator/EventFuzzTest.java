@@ -37,7 +37,7 @@ final class EventFuzzTest {
       return;
     }
     if (event instanceof Event.Start start) {
-      assertThat(Turn.start(start, "secret", 1).letters())
+      assertThat(Turn.start(start, "id", "secret", 1).letters())
           .isNotEmpty()
           .allSatisfy(letter ->
               assertThat(new JsonObject("a letter", letter.body()).text("key"))

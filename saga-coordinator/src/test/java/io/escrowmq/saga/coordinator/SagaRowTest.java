@@ -31,7 +31,8 @@ final class SagaRowTest {
             """
             {"saga":"s","key":"k","steps":[{"name":"a","command":1},{"name":"b","command":2,"pivot":true}]}\
             """);
-    Turn.Effects first = Turn.start((Event.Start) start, "secret", 1_000);
+    Turn.Effects first =
+        Turn.start((Event.Start) start, "33e9e74cca09ad0fbf8beb35cb25b885", "secret", 1_000);
     Saga saga = first.saga();
     Payloads payloads = key -> Optional.ofNullable(first.payloads().get(key));
     var _ =
@@ -57,7 +58,7 @@ final class SagaRowTest {
 
     Saga saga = read(Base64.getDecoder().decode(FORMAT_1));
     assertThat(saga).usingRecursiveComparison().isEqualTo(proposed());
-    assertThat(new Turn(saga, _ -> Optional.of("1"), 3_000).tick().letters())
+    assertThat(new Turn(saga, _ -> Optional.of("1"), 3_000).tick(0).letters())
         .singleElement()
         .extracting(Letters.Letter::body)
         .isEqualTo(

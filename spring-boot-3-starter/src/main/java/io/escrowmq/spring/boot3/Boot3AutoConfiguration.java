@@ -17,6 +17,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.messaging.converter.MappingJackson2MessageConverter;
 
 /** Adds to {@link EscrowAutoConfiguration}, which has everything else, what it cannot have here. */
@@ -36,6 +37,7 @@ public class Boot3AutoConfiguration {
   @ConditionalOnClass(Saga.class)
   static class WithSagas {
     @Bean
+    @Lazy
     @ConditionalOnMissingBean
     SagaJson escrowSagaJson(ObjectProvider<ObjectMapper> json) {
       return new Jackson2Json(json.getIfAvailable(ObjectMapper::new));

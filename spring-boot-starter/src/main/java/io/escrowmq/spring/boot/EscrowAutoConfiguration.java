@@ -226,6 +226,7 @@ public class EscrowAutoConfiguration {
   @ConditionalOnClass({JsonMapper.class, JacksonJsonMessageConverter.class, Saga.class})
   static class SagasWithJackson3 {
     @Bean
+    @Lazy
     @ConditionalOnMissingBean
     SagaJson escrowSagaJson(ObjectProvider<JsonMapper> json) {
       return new Jackson3Json(json.getIfAvailable(JsonMapper::new));
@@ -250,8 +251,8 @@ public class EscrowAutoConfiguration {
   static class WithSagas {
     @Bean
     @ConditionalOnMissingBean
-    Sagas escrowSagas(EscrowTemplate template, ObjectProvider<SagaJson> json) {
-      return new Sagas(template, json::getObject);
+    Sagas escrowSagas(ObjectProvider<EscrowTemplate> template, ObjectProvider<SagaJson> json) {
+      return new Sagas(template::getObject, json::getObject);
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package io.escrowmq.server;
 
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -120,7 +121,10 @@ final class SagasTest {
     user("bob", Set.of(Role.SETTLE), Action.GET, Decision.ALLOW, "flight");
     user("eve", Set.of(Role.SETTLE), Action.ALL, Decision.DENY, "flight");
 
+    user("otto", Set.of(Role.OPERATE), Action.GET, Decision.ALLOW, "flight");
     startsAreCheckedOnEveryWay();
+    String forged = "{\"token\":\"%1$s-0-do-%1$s\",\"done\":1}".formatted("0".repeat(32));
+    assertThat(as("otto", "/api/v1/messages", JSON.writeValueAsString(Map.of("topic", SagaDesk.TOPIC, "body", forged))).statusCode()).isEqualTo(403);
     String saga = SAGAS + "/" + started("t-1");
     assertThat(as("bob", saga, "").body()).contains("PASSPORT");
     assertThat(as("eve", saga, "").statusCode()).isEqualTo(403);

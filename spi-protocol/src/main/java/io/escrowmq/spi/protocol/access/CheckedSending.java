@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.ResourceType;
@@ -53,7 +54,8 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
     return Access.stage(
         () -> {
           Need need = new Need(Resource.topic(request.topic()), Access.PUB);
-          if (!access.allowsByHand(Role.OPERATE, need)) {
+          // An answer of a step decides something, for which operators have a way with four eyes.
+          if (request.topic().equals(SagaDesk.TOPIC) || !access.allowsByHand(Role.OPERATE, need)) {
             access.require(need);
           }
           origins(request)

@@ -27,7 +27,7 @@ final class MessageRights {
 
   /** Their messages tell about messages of all topics. */
   private static final Set<String> TELL_OF_OTHERS =
-      Set.of("EMQ_SYS_TX_AUDIT", "RMQ_SYS_TRACE_TOPIC", SagaDesk.TOPIC);
+      Set.of("EMQ_SYS_TX_AUDIT", "RMQ_SYS_TRACE_TOPIC");
 
   private final Principal user;
   private final InetAddress from;
@@ -86,6 +86,11 @@ final class MessageRights {
 
   private Optional<String> denied(String topic) {
     Need need = need(topic);
+    if (topic.equals(SagaDesk.TOPIC) && user.isDeniedTopics() && !anyOf.contains(Action.PUB)) {
+      return Optional.of(
+          "user %s may not read %s: it has commands for all topics, and an entry denies it some"
+              .formatted(user.name(), topic));
+    }
     if (TELL_OF_OTHERS.contains(topic)
         && user.isDeniedTopics()
         && user.allowedBy(Role.LOOK, need, from)) {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A saga in a list. Times are milliseconds since the epoch.
  *
- * @param id 32 hexadecimal digits that follow from name and key
+ * @param id 32 hexadecimal digits that follow from store, name and key
  * @param endedAtMs 0 while it is open
  * @param cause why it turned back; empty if it did not
  */

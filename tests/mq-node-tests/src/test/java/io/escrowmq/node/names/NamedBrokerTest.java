@@ -26,6 +26,7 @@ import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.QueueId;
@@ -95,6 +96,24 @@ final class NamedBrokerTest {
     }
     Share last = new Share(2, 3, () -> HOST);
     assertThat(last.inner(last.shown(4))).as("a queue of another name").isEqualTo(4);
+  }
+
+  @Test
+  void everyNameTakesStartsOfSagas() {
+    assertThat(routes.of(SagaDesk.TOPIC))
+        .extracting(route -> route.topic().writeQueues())
+        .containsExactly(1, 1, 1);
+    String start = "{\"saga\":\"s\",\"key\":\"k\",\"steps\":[{\"name\":\"a\",\"command\":1}]}";
+    SendRequest request =
+        new SendRequestBuilder(SagaDesk.TOPIC)
+            .sender("g", "", HOST, 1)
+            .queue(0)
+            .contents("", ByteBuffer.wrap(start.getBytes(UTF_8)))
+            .build();
+
+    doors.forEach(door -> door.sending().send(request).toCompletableFuture().join());
+
+    assertThat(storage.log().bounds(new QueueId(SagaDesk.TOPIC, 0)).size()).isEqualTo(3);
   }
 
   @Test
