@@ -1,6 +1,5 @@
 package io.escrowmq.server;
 
-import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,6 +28,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -124,7 +124,13 @@ final class SagasTest {
     user("otto", Set.of(Role.OPERATE), Action.GET, Decision.ALLOW, "flight");
     startsAreCheckedOnEveryWay();
     String forged = "{\"token\":\"%1$s-0-do-%1$s\",\"done\":1}".formatted("0".repeat(32));
-    assertThat(as("otto", "/api/v1/messages", JSON.writeValueAsString(Map.of("topic", SagaDesk.TOPIC, "body", forged))).statusCode()).isEqualTo(403);
+    assertThat(
+            as(
+                    "otto",
+                    "/api/v1/messages",
+                    JSON.writeValueAsString(Map.of("topic", SagaDesk.TOPIC, "body", forged)))
+                .statusCode())
+        .isEqualTo(403);
     String saga = SAGAS + "/" + started("t-1");
     assertThat(as("bob", saga, "").body()).contains("PASSPORT");
     assertThat(as("eve", saga, "").statusCode()).isEqualTo(403);

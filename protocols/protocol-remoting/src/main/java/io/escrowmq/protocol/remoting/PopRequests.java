@@ -49,6 +49,14 @@ final class PopRequests {
     this.assignments = assignments;
   }
 
+  /**
+   * Whether it waits for messages as a pull does. Nothing may wait for such a request: only the
+   * broker's end answers it.
+   */
+  static boolean mayWait(int code) {
+    return code == RequestCodes.POP_MESSAGE || code == RequestCodes.NOTIFICATION;
+  }
+
   CompletionStage<Answer> answer(Fields ask, RemotingConnection from) {
     return switch (ask.code()) {
       case RequestCodes.POP_MESSAGE -> pop(ask, from);

@@ -308,7 +308,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   }
 
   private void accept(RemotingCommand command, RemotingRequest request, int bodyBytes) {
-    boolean pull = request instanceof Pull;
+    boolean pull = request instanceof Pull || PopRequests.mayWait(command.code());
     if (pull && !unanswered.takesPull()) {
       node.traffic().count(Traffic.Event.REQUESTS_REFUSED);
       send(

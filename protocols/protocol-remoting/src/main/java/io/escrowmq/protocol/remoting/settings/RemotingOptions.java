@@ -51,7 +51,7 @@ public final class RemotingOptions {
       StorageOption.number(
           "max-waiting-pulls-per-connection",
           10_000,
-          "Most pulls of a connection that wait for messages; more are refused as overload.");
+          "Most pulls and pops of a connection that wait for messages; more are refused as overload.");
   static final StorageOption MAX_OUTBOUND_SIZE =
       StorageOption.size(
           "max-outbound-size",
