@@ -912,6 +912,13 @@
       </build>
     </profile>
     <profile>
+      <id>seata</id>
+      <modules>
+        <module>benchmarks/seata/server</module>
+        <module>benchmarks/seata/client</module>
+      </modules>
+    </profile>
+    <profile>
       <id>campaign</id>
       <modules>
         <module>kits/dev-rocketmq-4x</module>

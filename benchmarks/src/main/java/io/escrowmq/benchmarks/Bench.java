@@ -31,6 +31,8 @@ public final class Bench {
         enqueue  transfers in PostgreSQL with and without an enqueued message, and how soon a client has it
         outbox   a Spring application's transactions with a message: by the starter, by an outbox written by hand, and without one
         spring   what the Spring template adds to the official client, and an application's first messages
+        saga     sagas of three steps in PostgreSQL, in turns with those of Seata, whose server listens on all addresses meanwhile;
+                 then a restart with many open sagas
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
         growth   how time, CPU and memory of the server grow with what it has; exits with 1 if anything grows too fast
         start    server start to first accepted message, fresh and after SIGKILL with a filled log
@@ -43,12 +45,12 @@ public final class Bench {
         --minutes N          soak: how long (default 30)
         --idle-transaction   soak: yes (default) or no
         --jdbc-url URL       engine: the PostgreSQL or MariaDB to measure, soak: the PostgreSQL (default: a throw-away one); keeps tables in its schema
-        --pending N          delay: messages that wait for hours meanwhile (default 1000000)
+        --pending N          delay: messages that wait for hours meanwhile (default 1000000); saga: open sagas (the same)
         --rate N             delay, light: messages due a second (default 10000, light: 1000)
-        --turns N            client, transactions, light, http: how often each is measured (default 5; client: 3)
+        --turns N            client, transactions, light, http, saga: how often each is measured (default 5; client, saga: 3)
         --clients N          light: connected consumers for whom there is no message (default 2000)
         --tls no             light: clients do not encrypt, as they do if they are not told otherwise
-        --threads N,M        transactions, cluster, http: how many threads send (default 16,64; cluster: 64,1024; http: 64)
+        --threads N,M        transactions, cluster, http, saga: how many threads send (default 16,64; cluster: 64,1024; http: 64; saga: 1,64)
         --rocketmq DIR       client, transactions, delay, light: then measure Apache RocketMQ too; DIR holds the jars of its name server,
                              broker and proxy
         --what A,B           growth: only some of topics, queues, groups, members, key, keys, open-transactions, transactions, backlog
@@ -112,6 +114,7 @@ public final class Bench {
     all.put("enqueue", () -> new EnqueueBenchmark(setup).run());
     all.put("outbox", () -> new OutboxBenchmark(setup).run());
     all.put("spring", () -> new SpringBenchmark(setup).run());
+    all.put("saga", () -> new SagaBenchmark(setup).run());
     all.put("client", () -> new ClientBenchmark(setup).run());
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
     all.put("transactions", () -> new TransactionBenchmark(setup).run());

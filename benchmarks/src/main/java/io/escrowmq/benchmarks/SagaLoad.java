@@ -1,0 +1,131 @@
+package io.escrowmq.benchmarks;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.saga.EscrowSagas;
+import io.escrowmq.saga.Saga;
+import io.escrowmq.saga.SagaEnd;
+import io.escrowmq.saga.SagaJson;
+import io.escrowmq.saga.Step;
+import io.escrowmq.saga.StepCall;
+import java.lang.reflect.Type;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** An application that starts sagas and serves their three steps, each with its fence. */
+final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
+  private static final List<String> STEPS = List.of("step-a", "step-b", "step-c");
+  private static final int THREADS_OF_A_STEP = 16;
+  private static final Saga<Integer> THREE =
+      Saga.of("three", Integer.class)
+          .step(STEPS.get(0), it -> it)
+          .step(STEPS.get(1), it -> it)
+          .step(STEPS.get(2), it -> it);
+
+  private static final SagaJson NUMBERS =
+      new SagaJson() {
+        @Override
+        public String write(Object value) {
+          return value.toString();
+        }
+
+        @Override
+        public Object read(String json, Type type) {
+          return Integer.valueOf(json);
+        }
+      };
+
+  private final HikariDataSource database = new HikariDataSource();
+  private final EscrowClient client;
+  private final EscrowSagas sagas;
+  private final Map<String, CompletableFuture<SagaEnd>> open = new ConcurrentHashMap<>();
+
+  SagaLoad(String nameServer, String url) {
+    database.setJdbcUrl(url);
+    database.setAutoCommit(false);
+    database.setMaximumPoolSize(STEPS.size() * THREADS_OF_A_STEP);
+    client = EscrowClient.at(nameServer).start();
+    sagas = new EscrowSagas(client, NUMBERS);
+    for (String step : STEPS) {
+      sagas.serve(
+          Step.of(step, Integer.class, Integer.class, SagaLoad::book)
+              .nothingToUndo()
+              .concurrency(THREADS_OF_A_STEP),
+          database);
+    }
+    client.listen(
+        Listening.to(THREE.endTopic(), "bench").byQueue(),
+        message -> {
+          SagaEnd end = SagaEnd.parse(message.text());
+          Optional.ofNullable(open.remove(end.key())).ifPresent(waiting -> waiting.complete(end));
+        });
+  }
+
+  static Outgoing start(String key) {
+    return Outgoing.to(Saga.TOPIC, THREE.startOf(key, 1, NUMBERS));
+  }
+
+  private static int book(int account, StepCall call) throws SQLException {
+    try (PreparedStatement update =
+        call.connection().prepareStatement("update account set booked = booked + 1 where id = ?")) {
+      update.setInt(1, account);
+      return update.executeUpdate();
+    }
+  }
+
+  @Override
+  public SagaBenchmark.Run run(int threads, Duration length) throws Exception {
+    long endNanos = System.nanoTime() + length.toNanos();
+    Callable<List<Long>> customer =
+        () -> {
+          List<Long> took = new ArrayList<>();
+          do {
+            took.add(saga());
+          } while (System.nanoTime() - endNanos < 0);
+          return took;
+        };
+    List<Long> all = new ArrayList<>();
+    try (ExecutorService customers = Executors.newFixedThreadPool(threads)) {
+      for (Future<List<Long>> one : customers.invokeAll(Collections.nCopies(threads, customer))) {
+        all.addAll(one.get());
+      }
+    }
+    Collections.sort(all);
+    return new SagaBenchmark.Run(all.size(), all.get(all.size() / 2));
+  }
+
+  private long saga() throws Exception {
+    long beginNanos = System.nanoTime();
+    String key = UUID.randomUUID().toString();
+    CompletableFuture<SagaEnd> end = new CompletableFuture<>();
+    open.put(key, end);
+    sagas.start(THREE, key, ThreadLocalRandom.current().nextInt(SagaBenchmark.ACCOUNTS));
+    if (!end.get(1, TimeUnit.MINUTES).complete()) {
+      throw new IllegalStateException("a saga ended as " + end.join());
+    }
+    return System.nanoTime() - beginNanos;
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    database.close();
+  }
+}

@@ -1,0 +1,113 @@
+package io.escrowmq.benchmarks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import java.io.File;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Seata's server, which keeps its sessions in a file and syncs it, and an application with its
+ * state machine.
+ */
+final class SeataProcesses implements SagaBenchmark.Contender, AutoCloseable {
+  private static final Duration START_PATIENCE = Duration.ofMinutes(2);
+  private static final String RESULT = "result ";
+
+  private final Path folder;
+  private final Process server;
+  private final Process application;
+
+  SeataProcesses(Path folder, String database) throws IOException, InterruptedException {
+    this.folder = Files.createDirectories(folder);
+    Path home = Path.of(System.getProperty("escrowmq.seata"));
+    int port;
+    try (ServerSocket free = new ServerSocket(0)) {
+      port = free.getLocalPort();
+    }
+    Path log = folder.resolve("server.log");
+    server =
+        java(
+                "-cp",
+                home.resolve("server/target/lib") + "/*",
+                "-Dlog.home=" + folder,
+                "io.seata.server.ServerApplication",
+                "-h",
+                "127.0.0.1",
+                "-p",
+                Integer.toString(port),
+                "--server.port=0",
+                "--server.address=127.0.0.1",
+                "--logging.level.io.seata.server.coordinator=warn",
+                "--logging.level.io.seata.core.rpc.processor=warn",
+                "--seata.store.file.dir=" + folder.resolve("sessions"),
+                "--seata.store.file.flush-disk-mode=sync")
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    awaitStart(log);
+    application =
+        java(
+                "-cp",
+                home.resolve("client/target/classes")
+                    + File.pathSeparator
+                    + home.resolve("client/target/lib")
+                    + "/*",
+                "-Dservice.vgroupMapping.bench=default",
+                "-Dservice.default.grouplist=127.0.0.1:" + port,
+                "io.escrowmq.benchmarks.seata.SeataLoad",
+                database,
+                Integer.toString(SagaBenchmark.ACCOUNTS))
+            .redirectError(folder.resolve("application.log").toFile())
+            .start();
+  }
+
+  private ProcessBuilder java(String... arguments) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+    command.addAll(ServerFlags.broker());
+    command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
+    command.addAll(List.of(arguments));
+    return new ProcessBuilder(command).directory(folder.toFile());
+  }
+
+  private void awaitStart(Path log) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+    while (!Files.readString(log, StandardCharsets.ISO_8859_1).contains("seata server started")) {
+      if (server.waitFor(200, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
+        server.destroyForcibly();
+        throw new IOException("Seata's server does not start; see " + log);
+      }
+    }
+  }
+
+  @Override
+  public SagaBenchmark.Run run(int threads, Duration length) throws IOException {
+    application.outputWriter(UTF_8).write(threads + " " + length.toMillis() + "\n");
+    application.outputWriter(UTF_8).flush();
+    String[] words =
+        application
+            .inputReader(UTF_8)
+            .lines()
+            .filter(line -> line.startsWith(RESULT))
+            .findFirst()
+            .orElseThrow(() -> new IOException("Seata's application has ended; see " + folder))
+            .split(" ", -1);
+    return new SagaBenchmark.Run(Long.parseLong(words[1]), Long.parseLong(words[2]));
+  }
+
+  @Override
+  public void close() {
+    application.destroyForcibly().onExit().join();
+    server.destroyForcibly().onExit().join();
+  }
+}
