@@ -29,6 +29,13 @@
       <artifactId>seata-server</artifactId>
       <version>2.0.0</version>
       <scope>runtime</scope>
+      <exclusions>
+        <!-- It logs with logback, and this binding may be found first. -->
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-log4j12</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

@@ -53,8 +53,8 @@ record SagaBenchmark(Setup setup) {
       try (ServerProcess server = server();
           SagaLoad load = new SagaLoad(server.nameServer(), ours);
           SeataProcesses seata = new SeataProcesses(setup.folder("seata"), theirs)) {
-        long ourSagas = load.run(WARMING_THREADS, WARMING).sagas();
         long theirSagas = seata.run(WARMING_THREADS, WARMING).sagas();
+        long ourSagas = load.run(WARMING_THREADS, WARMING).sagas();
         for (int threads : Bench.threads(setup.options(), "1,64")) {
           List<Figures> here = new ArrayList<>();
           List<Figures> there = new ArrayList<>();

@@ -39,17 +39,17 @@ final class SeataProcesses implements SagaBenchmark.Contender, AutoCloseable {
                 "-cp",
                 home.resolve("server/target/lib") + "/*",
                 "-Dlog.home=" + folder,
+                "-Dserver.port=0",
+                "-Dserver.address=127.0.0.1",
+                "-Dlogging.level.io.seata.server.coordinator=warn",
+                "-Dlogging.level.io.seata.core.rpc.processor=warn",
+                "-Dseata.store.file.dir=" + folder.resolve("sessions"),
+                "-Dseata.store.file.flush-disk-mode=sync",
                 "io.seata.server.ServerApplication",
                 "-h",
                 "127.0.0.1",
                 "-p",
-                Integer.toString(port),
-                "--server.port=0",
-                "--server.address=127.0.0.1",
-                "--logging.level.io.seata.server.coordinator=warn",
-                "--logging.level.io.seata.core.rpc.processor=warn",
-                "--seata.store.file.dir=" + folder.resolve("sessions"),
-                "--seata.store.file.flush-disk-mode=sync")
+                Integer.toString(port))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();

@@ -80,6 +80,7 @@ public final class SeataLoad {
     engine.setStateMachineConfig(config);
   }
 
+  @SuppressWarnings("CatchAndPrintStackTrace") // The benchmark keeps what this prints.
   public static void main(String[] arguments) throws Exception {
     int status = 1;
     try (HikariDataSource database = new HikariDataSource()) {
@@ -93,10 +94,8 @@ public final class SeataLoad {
         System.out.println("result " + took.size() + " " + took.get(took.size() / 2));
       }
       status = 0;
-    } catch (Exception e) { // the top of the program
-      Thread.currentThread()
-          .getUncaughtExceptionHandler()
-          .uncaughtException(Thread.currentThread(), e);
+    } catch (Exception | Error e) { // the top of the program
+      e.printStackTrace();
     } finally {
       Runtime.getRuntime().halt(status); // Seata's threads would keep the JVM alive
     }
