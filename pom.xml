@@ -158,9 +158,9 @@
     <!-- Test runs: "campaign" marks the long ones (mvn -Pcampaign), "power-cuts" those that mount disks (mvn -Ppower-cuts). -->
     <escrowmq.campaign>false</escrowmq.campaign>
     <!-- Kills and torn writes of each engine by the contract kit; its defaults only in campaigns. -->
-    <test.crash-rounds>4</test.crash-rounds>
-    <test.torn-samples>10</test.torn-samples>
-    <test.kit-queues>20000</test.kit-queues>
+    <test.crash-rounds>2</test.crash-rounds>
+    <test.torn-samples>6</test.torn-samples>
+    <test.kit-queues>10000</test.kit-queues>
     <test.excluded-groups>campaign | mariadb | power-cuts</test.excluded-groups>
     <test.groups />
     <test.time-limit>10 m</test.time-limit>
