@@ -185,7 +185,7 @@
 #escrowmq.remoting.max-in-flight-size-per-connection: 64MB
 # Most groups and subscriptions that clients announce on one connection; a heartbeat with more is refused.
 #escrowmq.remoting.max-subscriptions-per-client: 2000
-# Most pulls of a connection that wait for messages; more are refused as overload.
+# Most pulls and pops of a connection that wait for messages; more are refused as overload.
 #escrowmq.remoting.max-waiting-pulls-per-connection: 10000
 # Largest size of a connection's unsent answers. Beyond it, the server stops reading from it.
 #escrowmq.remoting.max-outbound-size: 8MB

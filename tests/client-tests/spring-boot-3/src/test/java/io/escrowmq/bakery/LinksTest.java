@@ -41,6 +41,8 @@ final class LinksTest {
   private static final Set<String> ONLY_WITH_BOOT_4 =
       Set.of(
           "io/escrowmq/spring/boot/EscrowHealthIndicator",
+          "io/escrowmq/spring/boot/EscrowAutoConfiguration$SagasWithJackson3",
+          "io/escrowmq/spring/boot/EscrowAutoConfiguration$SagasWithJackson3$Jackson3Json",
           "io/escrowmq/spring/boot/EscrowAutoConfiguration$WithJackson3");
 
   private final Map<String, Optional<ClassModel>> known = new HashMap<>();
