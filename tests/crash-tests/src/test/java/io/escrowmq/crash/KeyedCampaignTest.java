@@ -4,20 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A message that is sent until there is an answer is stored once. */
+/**
+ * A message that is sent until there is an answer is stored once. The usual run has {@link
+ * LightCampaignTest}.
+ */
 final class KeyedCampaignTest {
 
   @TempDir Path directory;
-
-  @Test
-  void aKillLosesAndDoublesNothing() throws Exception {
-    assertThat(new KeyedCampaign(directory, "commitlog", 2_000, 1).run()).isEmpty();
-  }
 
   @ParameterizedTest
   @Tag("campaign")
