@@ -29,6 +29,7 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -145,6 +146,20 @@ class SagaStepsTest {
               .containsExactlyInAnyOrder("tea sold 2", "cup sold 2", "gold released");
           assertThat(shop.provider.values()).containsExactly(new BigDecimal("1.10"));
         });
+  }
+
+  @Test
+  void aStatementOfSqlStartsOne(TestServer.Running server) {
+    String start =
+        """
+        {"saga":"by-sql","key":"k","steps":[{"name":"sql-step","command":{"cents":1.10}}]}\
+        """;
+    new JdbcTemplate(new DriverManagerDataSource(server.bank()))
+        .queryForObject("select escrowmq_send('EMQ_SAGA', '" + start + "')", String.class);
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> server.server().get("/api/v1/sagas?saga=by-sql&key=k").contains("DOING"));
   }
 
   static class NoUndo {
