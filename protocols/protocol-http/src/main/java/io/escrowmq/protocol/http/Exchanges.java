@@ -151,7 +151,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
       incoming.refuse(e);
     }
     if (HttpUtil.is100ContinueExpected(head)) {
-      if (incoming.refusal() != null) {
+      if (incoming.isRefusedAtOnce()) {
         refuse(context, incoming);
       } else {
         var _ =

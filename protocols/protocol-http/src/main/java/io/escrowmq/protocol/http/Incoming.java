@@ -86,6 +86,16 @@ final class Incoming {
     return refusal != null && droppedBytes > MOST_DROPPED_BYTES;
   }
 
+  /**
+   * Whether a client that asks before it sends the body is told of the refusal instead. Alibaba's
+   * SDK for Java always asks, and now and then reports only the end of the connection that follows
+   * such an answer: it may send a short body, and hears the reason after that.
+   */
+  boolean isRefusedAtOnce() {
+    return refusal != null
+        && (!AlibabaRoutes.isFor(head) || HttpUtil.getContentLength(head, 0L) > MOST_DROPPED_BYTES);
+  }
+
   /** Why it is refused; null if it is not. */
   @Nullable Throwable refusal() {
     return refusal;

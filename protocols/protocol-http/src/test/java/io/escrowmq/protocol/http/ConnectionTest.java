@@ -112,6 +112,17 @@ final class ConnectionTest {
         .contains("HTTP/1.1 201");
   }
 
+  /** A refusal before the body ends the connection, and their SDK may then report only that. */
+  @Test
+  void alibabasSdkIsRefusedAfterItsBody() throws IOException {
+    String head = "POST /topics/t/messages HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n";
+    String packed = "Content-Encoding: gzip\r\nConnection: close\r\n";
+    assertThat(say(head + packed + "Content-Length: 2\r\n\r\nhi"))
+        .startsWith("HTTP/1.1 100")
+        .contains("HTTP/1.1 415");
+    assertThat(say(head + "Content-Length: 999999999\r\n\r\n")).startsWith("HTTP/1.1 413");
+  }
+
   @Test
   void aRequestThatDoesNotEndIsRefused() throws IOException {
     String head = "POST /api/v1/messages?topic=t HTTP/1.1\r\nHost: localhost\r\n";
