@@ -109,14 +109,16 @@ public final class Fence {
 
   /** Changes a row that the transaction has locked. */
   public void write(Connection connection, String stepId, Row row) throws SQLException {
+    // A new row keeps its time, so that no index changes. MariaDB assigns from left to right.
     try (PreparedStatement update =
         connection.prepareStatement(
             "update "
                 + TABLE
-                + " set state = ?, answer = ?, processed_at_ms = ? where step_id = ?")) {
-      update.setString(1, row.state().name());
-      update.setString(2, row.answer());
-      update.setLong(3, clock.millis());
+                + " set processed_at_ms = case state when 'NEW' then processed_at_ms else ? end,"
+                + " state = ?, answer = ? where step_id = ?")) {
+      update.setLong(1, clock.millis());
+      update.setString(2, row.state().name());
+      update.setString(3, row.answer());
       update.setString(4, stepId);
       if (update.executeUpdate() != 1) {
         throw new SQLException(
