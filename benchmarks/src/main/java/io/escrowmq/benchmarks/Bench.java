@@ -32,7 +32,7 @@ public final class Bench {
         outbox   a Spring application's transactions with a message: by the starter, by an outbox written by hand, and without one
         spring   what the Spring template adds to the official client, and an application's first messages
         saga     sagas of three steps in PostgreSQL, in turns with those of Seata, whose server listens on all addresses meanwhile;
-                 then a restart with many open sagas
+                 then a restart with many open sagas (only that with --turns 0)
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
         growth   how time, CPU and memory of the server grow with what it has; exits with 1 if anything grows too fast
         start    server start to first accepted message, fresh and after SIGKILL with a filled log

@@ -17,9 +17,13 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -43,49 +47,90 @@ record SagaBenchmark(Setup setup) {
 
   record Run(long sagas, long medianNanos) {}
 
-  private record Figures(long sagas, double perSecond, double medianMs, double processorMs) {}
+  private record Figures(double perSecond, double medianMs, double processorMs) {}
+
+  /** A contender, with the database in which its sagas have booked. */
+  private record Entry(String name, Contender contender, String database, LongAdder sagas) {
+    Entry(String name, Contender contender, String database) {
+      this(name, contender, database, new LongAdder());
+    }
+
+    Run run(int threads, Duration length) throws Exception {
+      Run run = contender.run(threads, length);
+      sagas.add(run.sagas());
+      return run;
+    }
+  }
 
   void run() throws Exception {
-    try (DevPostgres postgres = DevPostgres.start()) {
-      String ours = withAccounts(postgres.url("ours"));
-      String theirs = withAccounts(postgres.url("theirs"));
-      execute(ours, Fence.ddl("PostgreSQL"));
-      try (ServerProcess server = server();
-          SagaLoad load = new SagaLoad(server.nameServer(), ours);
-          SeataProcesses seata = new SeataProcesses(setup.folder("seata"), theirs)) {
-        long theirSagas = seata.run(WARMING_THREADS, WARMING).sagas();
-        long ourSagas = load.run(WARMING_THREADS, WARMING).sagas();
-        for (int threads : Bench.threads(setup.options(), "1,64")) {
-          List<Figures> here = new ArrayList<>();
-          List<Figures> there = new ArrayList<>();
-          for (int turn = 0; turn < setup.number("turns", 3); turn++) {
-            here.add(measure(load, threads));
-            there.add(measure(seata, threads));
-          }
-          setup.print(
-              "%d at a time, medians of the turns: %.2f times as many%n",
-              threads, print("EscrowMQ", here) / print("Seata", there));
-          ourSagas += here.stream().mapToLong(Figures::sagas).sum();
-          theirSagas += there.stream().mapToLong(Figures::sagas).sum();
-        }
-        requireBooked(ours, ourSagas);
-        requireBooked(theirs, theirSagas);
-      }
+    List<Integer> levels = Bench.threads(setup.options(), "1,64");
+    if (setup.number("turns", 3) > 0) {
+      compare(levels);
     }
     restart(setup.number("pending", 1_000_000));
+  }
+
+  private void compare(List<Integer> levels) throws Exception {
+    try (DevPostgres postgres = DevPostgres.start()) {
+      String fenced = withAccounts(postgres.url("fenced"));
+      String bare = withAccounts(postgres.url("bare"));
+      String theirs = withAccounts(postgres.url("theirs"));
+      execute(fenced, Fence.ddl("PostgreSQL"));
+      try (ServerProcess server = server();
+          SagaLoad withFence = new SagaLoad(server.nameServer(), fenced, true);
+          SagaLoad without = new SagaLoad(server.nameServer(), bare, false);
+          SeataProcesses seata = new SeataProcesses(setup.folder("seata"), theirs)) {
+        List<Entry> entries =
+            List.of(
+                new Entry("Seata", seata, theirs),
+                new Entry("EscrowMQ, the same steps", without, bare),
+                new Entry("EscrowMQ, with the fence", withFence, fenced));
+        for (Entry entry : entries) {
+          entry.run(WARMING_THREADS, WARMING);
+        }
+        for (int threads : levels) {
+          inTurns(entries, threads);
+        }
+        for (Entry entry : entries) {
+          requireBooked(entry.database(), entry.sagas().sum());
+        }
+      }
+    }
+  }
+
+  private void inTurns(List<Entry> entries, int threads) throws Exception {
+    Map<Entry, List<Figures>> figures = new LinkedHashMap<>();
+    for (int turn = 0; turn < setup.number("turns", 3); turn++) {
+      for (Entry entry : entries) {
+        figures.computeIfAbsent(entry, _ -> new ArrayList<>()).add(measure(entry, threads));
+      }
+    }
+    setup.print("%d at a time, medians of the turns%n", threads);
+    double peer = median(figures.values().iterator().next(), Figures::perSecond);
+    figures.forEach((entry, turns) ->
+        setup.print(
+            "%-25s %6.0f sagas/s (%.2fx), median %6.1f ms, processor %5.2f ms a saga%n",
+            entry.name(),
+            median(turns, Figures::perSecond),
+            median(turns, Figures::perSecond) / peer,
+            median(turns, Figures::medianMs),
+            median(turns, Figures::processorMs)));
+  }
+
+  private static double median(List<Figures> turns, Function<Figures, Double> figure) {
+    return Turns.median(turns.stream().map(figure).toList());
   }
 
   private ServerProcess server() {
     return Setup.server(setup.folder("saga"), ServerFlags.started(Setup.serverJar()), List.of());
   }
 
-  private Figures measure(Contender contender, int threads) throws Exception {
+  private Figures measure(Entry entry, int threads) throws Exception {
     long ticks = busyTicks();
     long beginNanos = System.nanoTime();
-    Run run = contender.run(threads, setup.length());
+    Run run = entry.run(threads, setup.length());
     double seconds = (System.nanoTime() - beginNanos) / 1e9;
     return new Figures(
-        run.sagas(),
         run.sagas() / seconds,
         run.medianNanos() / 1e6,
         (busyTicks() - ticks) * MS_PER_TICK / run.sagas());
@@ -95,18 +140,6 @@ record SagaBenchmark(Setup setup) {
   private static long busyTicks() throws IOException {
     String[] all = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
     return IntStream.of(1, 2, 3, 6, 7).mapToLong(column -> Long.parseLong(all[column])).sum();
-  }
-
-  /** Returns the rate. */
-  private double print(String name, List<Figures> turns) {
-    double perSecond = Turns.median(turns.stream().map(Figures::perSecond).toList());
-    setup.print(
-        "%-9s %6.0f sagas/s, median %6.1f ms, processor %5.2f ms a saga%n",
-        name,
-        perSecond,
-        Turns.median(turns.stream().map(Figures::medianMs).toList()),
-        Turns.median(turns.stream().map(Figures::processorMs).toList()));
-    return perSecond;
   }
 
   /** Nobody serves the steps of these sagas. */

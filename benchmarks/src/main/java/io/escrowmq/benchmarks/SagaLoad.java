@@ -9,8 +9,8 @@ import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaEnd;
 import io.escrowmq.saga.SagaJson;
 import io.escrowmq.saga.Step;
-import io.escrowmq.saga.StepCall;
 import java.lang.reflect.Type;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,15 +29,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** An application that starts sagas and serves their three steps, each with its fence. */
+/** An application that starts sagas and serves their three steps. */
 final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
-  private static final List<String> STEPS = List.of("step-a", "step-b", "step-c");
+  private static final int STEPS = 3;
   private static final int THREADS_OF_A_STEP = 16;
-  private static final Saga<Integer> THREE =
-      Saga.of("three", Integer.class)
-          .step(STEPS.get(0), it -> it)
-          .step(STEPS.get(1), it -> it)
-          .step(STEPS.get(2), it -> it);
+  private static final Saga<Integer> FENCED = three("three");
+  private static final Saga<Integer> BARE = three("bare");
 
   private static final SagaJson NUMBERS =
       new SagaJson() {
@@ -57,34 +54,62 @@ final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
   private final EscrowSagas sagas;
   private final Map<String, CompletableFuture<SagaEnd>> open = new ConcurrentHashMap<>();
 
-  SagaLoad(String nameServer, String url) {
+  private final Saga<Integer> saga;
+
+  /**
+   * Serves at once.
+   *
+   * @param fenced false for the very steps that Seata gets: nothing keeps one from running twice
+   */
+  SagaLoad(String nameServer, String url, boolean fenced) {
+    saga = fenced ? FENCED : BARE;
     database.setJdbcUrl(url);
-    database.setAutoCommit(false);
-    database.setMaximumPoolSize(STEPS.size() * THREADS_OF_A_STEP);
+    database.setAutoCommit(!fenced);
+    database.setMaximumPoolSize(STEPS * THREADS_OF_A_STEP);
     client = EscrowClient.at(nameServer).start();
     sagas = new EscrowSagas(client, NUMBERS);
-    for (String step : STEPS) {
-      sagas.serve(
-          Step.of(step, Integer.class, Integer.class, SagaLoad::book)
-              .nothingToUndo()
-              .concurrency(THREADS_OF_A_STEP),
-          database);
+    for (int place = 0; place < STEPS; place++) {
+      String name = saga.name() + "-" + place;
+      var _ =
+          fenced
+              ? sagas.serve(
+                  step(name, (account, call) -> book(account, call.connection())), database)
+              : sagas.serve(step(name, (account, _) -> book(account)).outside());
     }
     client.listen(
-        Listening.to(THREE.endTopic(), "bench").byQueue(),
+        Listening.to(saga.endTopic(), saga.name()).byQueue(),
         message -> {
           SagaEnd end = SagaEnd.parse(message.text());
           Optional.ofNullable(open.remove(end.key())).ifPresent(waiting -> waiting.complete(end));
         });
   }
 
-  static Outgoing start(String key) {
-    return Outgoing.to(Saga.TOPIC, THREE.startOf(key, 1, NUMBERS));
+  private static Saga<Integer> three(String name) {
+    return Saga.of(name, Integer.class)
+        .step(name + "-0", it -> it)
+        .step(name + "-1", it -> it)
+        .step(name + "-2", it -> it);
   }
 
-  private static int book(int account, StepCall call) throws SQLException {
+  private static Step<Integer, Integer> step(String name, Step.Work<Integer, Integer> work) {
+    return Step.of(name, Integer.class, Integer.class, work)
+        .nothingToUndo()
+        .concurrency(THREADS_OF_A_STEP);
+  }
+
+  static Outgoing start(String key) {
+    return Outgoing.to(Saga.TOPIC, FENCED.startOf(key, 1, NUMBERS));
+  }
+
+  private int book(int account) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      return book(account, connection);
+    }
+  }
+
+  private static int book(int account, Connection connection) throws SQLException {
     try (PreparedStatement update =
-        call.connection().prepareStatement("update account set booked = booked + 1 where id = ?")) {
+        connection.prepareStatement("update account set booked = booked + 1 where id = ?")) {
       update.setInt(1, account);
       return update.executeUpdate();
     }
@@ -116,7 +141,7 @@ final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
     String key = UUID.randomUUID().toString();
     CompletableFuture<SagaEnd> end = new CompletableFuture<>();
     open.put(key, end);
-    sagas.start(THREE, key, ThreadLocalRandom.current().nextInt(SagaBenchmark.ACCOUNTS));
+    sagas.start(saga, key, ThreadLocalRandom.current().nextInt(SagaBenchmark.ACCOUNTS));
     if (!end.get(1, TimeUnit.MINUTES).complete()) {
       throw new IllegalStateException("a saga ended as " + end.join());
     }
