@@ -4,6 +4,7 @@
 #   START_CACHE              file that lets the server start fast, if it exists; may be empty
 #   CONFIG                   file with the server's settings; may be empty
 #   prepare_server           a function that is called before the server starts
+#   help                     a function that prints all commands
 #   MQ_COMMAND               how this command is typed here: what the server suggests begins with it; may be set by the caller
 
 JAVA_FLAGS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders"
@@ -105,7 +106,12 @@ server() {
       --data|--storage|--set|--config)
         [ "$count" -gt 0 ] || die "server: $option needs a value"
         value=$1; shift; count=$((count - 1)) ;;
-      *) die "server: unknown option $option; try mq help" ;;
+      -h|--help)
+        echo "usage: ${MQ_COMMAND:-mq} server [options]"
+        help | sed -n '/^  server /,/^  config /p' | sed '$d'
+        echo "All settings, also those of its ports: docs/operating/settings.md"
+        return ;;
+      *) die "server: unknown option $option; try ${MQ_COMMAND:-mq} server --help" ;;
     esac
     case "$option" in
       --config) CONFIG=$value; continue ;;

@@ -1,5 +1,7 @@
 package io.escrowmq.architecture.promises;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.escrowmq.commandline.Cli;
 import io.escrowmq.server.settings.SettingsCatalog;
 import io.escrowmq.spi.storage.TimeSource;
@@ -14,7 +16,10 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -53,6 +58,20 @@ final class PromisesTest {
     add(found, "mq storage check", new CommandLine(storageCheck()));
     found.addAll(script());
     Baseline.check("commands", found, "Let the old word do the same as the new one.");
+  }
+
+  /** In a source tree and in an installation. */
+  @ParameterizedTest
+  @ValueSource(strings = {"mq", "packaging/src/main/dist/bin/mq"})
+  void theScriptPassesEveryCommandOn(String script) throws IOException {
+    String text = Files.readString(Path.of("..", "..", script));
+    List<String> cases =
+        Pattern.compile("(?m)^ {2}([a-z|-]+)\\)")
+            .matcher(text.substring(text.indexOf("case \"$command\" in")))
+            .results()
+            .flatMap(found -> Stream.of(found.group(1).split("\\|", -1)))
+            .toList();
+    assertThat(cases).containsAll(new CommandLine(Cli.class).getSubcommands().keySet());
   }
 
   /** The command of a module whose class path cannot be this one's. */
