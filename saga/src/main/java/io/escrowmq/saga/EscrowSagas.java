@@ -130,7 +130,7 @@ public final class EscrowSagas {
           command.text("step"),
           command.text("saga"),
           command.text("key"),
-          command.text("action"),
+          command.text("action").replace("compose", "get its command from the saga's function"),
           e);
       return Answer.failed(e.toString());
     }

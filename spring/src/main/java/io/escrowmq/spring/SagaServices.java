@@ -9,8 +9,10 @@ import io.escrowmq.saga.SagaJson;
 import io.escrowmq.saga.Step;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,7 @@ public final class SagaServices implements SmartLifecycle {
   private final ConfigurableListableBeanFactory beans;
   private final TablePolicy createsTables;
   private final List<io.escrowmq.light.Subscription> running = new ArrayList<>();
+  private final Set<String> served = new HashSet<>();
 
   /** Whether the application may make tables in a database. */
   @FunctionalInterface
@@ -80,6 +83,7 @@ public final class SagaServices implements SmartLifecycle {
     EscrowSagas sagas =
         new EscrowSagas(beans.getBean(Outbox.class).client().get(), beans.getBean(SagaJson.class));
     for (Step<Object, Object> step : steps) {
+      served.add(step.name());
       running.add(
           database == null ? sagas.serve(step) : sagas.serve(step, transactionsOf(database)));
     }
@@ -102,7 +106,7 @@ public final class SagaServices implements SmartLifecycle {
         database.create("escrow_step", Fence::ddl);
       } else if (!database.hasTable("escrow_step")) {
         log.error(
-            "The table escrow_step is missing, and @SagaStep methods fail until it is there: './mq saga ddl' prints its script; or set escrowmq.client.create-tables=always");
+            "The table escrow_step is missing, and @SagaStep methods fail until it is there: './mq saga ddl --vendor postgresql' (or mariadb, mysql, h2) prints its script; or set escrowmq.client.create-tables=always");
       }
     } catch (SQLException e) {
       log.error(
@@ -111,12 +115,18 @@ public final class SagaServices implements SmartLifecycle {
     }
   }
 
+  /** Whether a {@link SagaStep} method of this application works on the step's commands. */
+  public synchronized boolean serves(String step) {
+    return served.contains(step);
+  }
+
   /** Waits for the commands that are worked on. */
   @Override
   public synchronized void stop() {
     running.forEach(Wire::beginToClose);
     running.forEach(io.escrowmq.light.Subscription::close);
     running.clear();
+    served.clear();
   }
 
   @Override

@@ -143,7 +143,7 @@ final class StepMethods {
                   + " belongs to step "
                   + name
                   + ", and no method has @SagaStep with that name",
-              "The steps are " + steps.keySet() + ".");
+              "Write that method, or correct the name to one of " + steps.keySet() + ".");
         }
       });
     }

@@ -1,8 +1,10 @@
 package io.escrowmq.test;
 
 import io.escrowmq.saga.SagaJson;
+import io.escrowmq.spring.SagaServices;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.springframework.context.ApplicationContext;
 import org.springframework.test.context.BootstrapWith;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
@@ -16,8 +18,13 @@ final class ApplicationServer {
   }
 
   static TestSteps steps(ExtensionContext test) {
+    ApplicationContext application = SpringExtension.getApplicationContext(test);
     return new TestSteps(
-        of(test), SpringExtension.getApplicationContext(test).getBean(SagaJson.class));
+        of(test),
+        application.getBean(SagaJson.class),
+        step ->
+            application.getBeanProvider(SagaServices.class).stream()
+                .anyMatch(it -> it.serves(step)));
   }
 
   static EscrowServer of(ExtensionContext test) {

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +42,18 @@ public final class TestSteps implements AutoCloseable {
   private final EscrowClient client;
   private final SagaJson json;
   private final EscrowSagas sagas;
+  private final Predicate<String> servedByApplication;
   private final Map<String, Played> played = new ConcurrentHashMap<>();
   private final Map<String, Subscription> listened = new ConcurrentHashMap<>();
   private final Map<List<String>, Course> courses = new ConcurrentHashMap<>();
 
   /** Plays no step yet. */
   public TestSteps(EscrowServer server, SagaJson json) {
+    this(server, json, step -> false);
+  }
+
+  TestSteps(EscrowServer server, SagaJson json, Predicate<String> servedByApplication) {
+    this.servedByApplication = servedByApplication;
     this.client = EscrowClient.at(server.address()).start();
     this.json = json;
     this.sagas =
@@ -68,8 +75,16 @@ public final class TestSteps implements AutoCloseable {
   /**
    * A step that the application itself does not serve. One that no test plays stays silent until
    * its time limit.
+   *
+   * @throws IllegalStateException if the application serves it
    */
   public Played on(String step) {
+    if (servedByApplication.test(step)) {
+      throw new IllegalStateException(
+          "step "
+              + step
+              + " is served by this application, which would share its commands with the test: leave its bean out of the test, for example with @Profile, or do not play the step");
+    }
     return played.computeIfAbsent(step, Played::new);
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.samples.travel.Payment;
 import io.escrowmq.samples.travel.Price;
 import io.escrowmq.samples.travel.RoomOrder;
+import io.escrowmq.spring.SagaStep;
 import io.escrowmq.test.EscrowTest;
 import io.escrowmq.test.TestClock;
 import io.escrowmq.test.TestSteps;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.TestConfiguration;
 
 /** The agency alone; the test plays the other services. */
 @EscrowTest
@@ -20,6 +22,18 @@ import org.springframework.boot.test.context.SpringBootTest;
     properties = {"spring.config.name=agency", "spring.datasource.url=jdbc:h2:mem:agency"})
 class TripsTest {
   @Autowired Trips trips;
+
+  @TestConfiguration
+  static class Visas {
+    @SagaStep(value = "check-visa", undo = SagaStep.Undoing.NOTHING)
+    void check(Trip trip) {}
+  }
+
+  @Test
+  void aStepOfTheApplicationIsNotPlayed(TestSteps steps) {
+    assertThatThrownBy(() -> steps.on("check-visa"))
+        .hasMessageContaining("served by this application");
+  }
 
   @Test
   void aFullHotelGivesTheSeatBack(TestSteps steps) {
