@@ -57,6 +57,8 @@ public record Finding(
     SAGAS_PARKED(Severity.ACT),
     /** Steps of sagas have failed ten times or more. */
     SAGAS_FAILING(Severity.LOOK),
+    /** Sagas wait for a step to which no service has ever listened. */
+    SAGA_STEP_UNSERVED(Severity.ACT),
     /** Starts and answers have waited for more than 10 s. */
     SAGAS_STALLED(Severity.ACT),
     /** A group has messages to get, and nobody consumes in it. */

@@ -129,6 +129,12 @@ public final class Inspection {
           many(failing, "saga") + " with a step that keeps failing",
           new Where("sagas?status=FAILING", "saga list --status failing"));
     }
+    if (figures.getOrDefault("sagas-running", 0L) + figures.getOrDefault("sagas-turning-back", 0L)
+        > 0) {
+      UnservedStep.of(broker, nowMs - STALLED_AFTER.toMillis()).stream()
+          .limit(MOST_OF_A_KIND)
+          .forEach(this::unserved);
+    }
     long waitedMs = figures.getOrDefault("sagas-oldest-event-ms", 0L);
     if (waitedMs > STALLED_AFTER.toMillis()) {
       add(
@@ -137,6 +143,16 @@ public final class Inspection {
           "Starts and answers of sagas wait to be read; the server's log says why",
           new Where("cluster", "cluster info"));
     }
+  }
+
+  private void unserved(UnservedStep step) {
+    String id = step.saga().id();
+    add(
+        Code.SAGA_STEP_UNSERVED,
+        new About(null, step.name(), step.saga().startedAtMs()),
+        "Saga %s waits for step %s, and no service has ever listened to it: start one, or correct the name"
+            .formatted(step.saga().saga(), step.name()),
+        new Where("sagas/" + id, "saga show " + id));
   }
 
   private void withoutProducer(UndecidedGroup it) {

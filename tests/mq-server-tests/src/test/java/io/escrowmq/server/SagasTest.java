@@ -7,8 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.commandline.CliRun;
 import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.server.overview.Finding;
+import io.escrowmq.server.overview.Inspection;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
@@ -26,12 +29,15 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -154,11 +160,55 @@ final class SagasTest {
         .contains("saga.propose", "saga.steer", "by phone");
   }
 
+  @Test
+  void aMisspeltStepIsFoundAndAnsweredFor(@TempDir Path directory) {
+    server = RunningServer.start(directory);
+    String data = "--data=" + directory;
+    try (EscrowClient agency = EscrowClient.at(address()).start()) {
+      agency.listen(Listening.to("hotel", "hotel").byQueue(), _ -> {});
+      agency.send(
+          Outgoing.to(SagaDesk.TOPIC, START.formatted("t-1", "hotel").replace("flight", "flihgt")));
+      agency.send(
+          Outgoing.to(SagaDesk.TOPIC, START.formatted("t-2", "car").replace("flight", "hotel")));
+      started("t-2");
+      assertThat(unserved(Duration.ofMinutes(-1))).isEmpty();
+      await().until(() -> unserved(Duration.ofSeconds(11)).equals(List.of("flihgt")));
+    }
+    String id = started("t-1");
+    assertThat(CliRun.of("saga", "list", data).out()).contains(id, "t-1", "flihgt");
+    assertThat(CliRun.of("saga", "retry", id, "--reason=again", data).out()).contains("running");
+    assertThat(CliRun.of("saga", "turn-back", id, "--reason=typo", data).out()).contains("turning");
+    assertThat(
+            CliRun.of(
+                    "saga",
+                    "answer",
+                    id,
+                    "--step=flihgt",
+                    "--outcome=undone",
+                    "--reason=typo",
+                    data)
+                .out())
+        .contains("undone");
+    assertThat(CliRun.of("saga", "show", id, data).out()).contains("PASSPORT", "typo");
+    assertThat(unserved(Duration.ofSeconds(11))).doesNotContain("flihgt");
+  }
+
+  private List<@Nullable String> unserved(Duration later) {
+    long thenMs = System.currentTimeMillis() + later.toMillis();
+    return Inspection.of(broker(), server.node().health(), List.of(), thenMs).findings().stream()
+        .filter(it -> it.code() == Finding.Code.SAGA_STEP_UNSERVED)
+        .<@Nullable String>map(Finding::subject)
+        .toList();
+  }
+
+  private String address() {
+    return Objects.requireNonNull(
+        server.context().getBean(ServerAddresses.class).of(server.node()).get("remoting"));
+  }
+
   private void startsAreCheckedOnEveryWay() {
-    String nameServer =
-        server.context().getBean(ServerAddresses.class).of(server.node()).get("remoting");
     try (EscrowClient agency =
-        EscrowClient.at(nameServer)
+        EscrowClient.at(address())
             .user("agency", "agency-secret")
             .transactions("agency", _ -> Outcome.UNKNOWN)
             .start()) {
