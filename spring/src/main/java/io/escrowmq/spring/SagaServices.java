@@ -8,12 +8,10 @@ import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
 import io.escrowmq.saga.Step;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -28,8 +26,9 @@ public final class SagaServices implements SmartLifecycle {
 
   private final ConfigurableListableBeanFactory beans;
   private final TablePolicy createsTables;
-  private final List<io.escrowmq.light.Subscription> running = new ArrayList<>();
-  private final Set<String> served = new HashSet<>();
+
+  /** By what they serve, in words. */
+  private final Map<String, io.escrowmq.light.Subscription> running = new ConcurrentSkipListMap<>();
 
   /** Whether the application may make tables in a database. */
   @FunctionalInterface
@@ -83,11 +82,11 @@ public final class SagaServices implements SmartLifecycle {
     EscrowSagas sagas =
         new EscrowSagas(beans.getBean(Outbox.class).client().get(), beans.getBean(SagaJson.class));
     for (Step<Object, Object> step : steps) {
-      served.add(step.name());
-      running.add(
+      running.put(
+          "step " + step.name(),
           database == null ? sagas.serve(step) : sagas.serve(step, transactionsOf(database)));
     }
-    composing.forEach(saga -> running.add(sagas.serve(saga)));
+    composing.forEach(saga -> running.put("saga " + saga.name(), sagas.serve(saga)));
   }
 
   private static LocalTransactions transactionsOf(OnceInDatabase database) {
@@ -116,17 +115,24 @@ public final class SagaServices implements SmartLifecycle {
   }
 
   /** Whether a {@link SagaStep} method of this application works on the step's commands. */
-  public synchronized boolean serves(String step) {
-    return served.contains(step);
+  public boolean serves(String step) {
+    return running.containsKey("step " + step);
+  }
+
+  /** Why steps or sagas get no commands, one line each; empty if all is well. */
+  public List<String> troubles() {
+    return running.entrySet().stream()
+        .flatMap(one ->
+            one.getValue().trouble().map(why -> one.getKey() + ": " + why.getMessage()).stream())
+        .toList();
   }
 
   /** Waits for the commands that are worked on. */
   @Override
   public synchronized void stop() {
-    running.forEach(Wire::beginToClose);
-    running.forEach(io.escrowmq.light.Subscription::close);
+    running.values().forEach(Wire::beginToClose);
+    running.values().forEach(io.escrowmq.light.Subscription::close);
     running.clear();
-    served.clear();
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import io.escrowmq.spring.boot.JsonPayloads;
@@ -65,8 +66,10 @@ public class Boot3AutoConfiguration {
     @ConditionalOnMissingBean(name = "escrowmqHealthIndicator")
     @ConditionalOnEnabledHealthIndicator("escrowmq")
     HealthIndicator escrowmqHealthIndicator(
-        ServerAddress address, ObjectProvider<EscrowListeners> listeners) {
-      return new Boot3HealthIndicator(address, listeners);
+        ServerAddress address,
+        ObjectProvider<EscrowListeners> listeners,
+        ObjectProvider<SagaServices> sagas) {
+      return new Boot3HealthIndicator(address, listeners, sagas);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot3;
 
 import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.boot.ServerHealth;
 import org.springframework.beans.factory.ObjectProvider;
@@ -12,15 +13,21 @@ final class Boot3HealthIndicator implements HealthIndicator {
 
   private final ServerAddress address;
   private final ObjectProvider<EscrowListeners> listeners;
+  private final ObjectProvider<SagaServices> sagas;
 
-  Boot3HealthIndicator(ServerAddress address, ObjectProvider<EscrowListeners> listeners) {
+  Boot3HealthIndicator(
+      ServerAddress address,
+      ObjectProvider<EscrowListeners> listeners,
+      ObjectProvider<SagaServices> sagas) {
     this.address = address;
     this.listeners = listeners;
+    this.sagas = sagas;
   }
 
   @Override
   public Health health() {
-    ServerHealth found = ServerHealth.of(address, listeners.getIfAvailable());
+    ServerHealth found =
+        ServerHealth.of(address, listeners.getIfAvailable(), sagas.getIfAvailable());
     return (found.up() ? Health.up() : Health.down()).withDetails(found.details()).build();
   }
 }

@@ -289,8 +289,10 @@ public class EscrowAutoConfiguration {
     @ConditionalOnMissingBean(name = "escrowmqHealthIndicator")
     @ConditionalOnEnabledHealthIndicator("escrowmq")
     EscrowHealthIndicator escrowmqHealthIndicator(
-        ServerAddress address, ObjectProvider<EscrowListeners> listeners) {
-      return new EscrowHealthIndicator(address, listeners);
+        ServerAddress address,
+        ObjectProvider<EscrowListeners> listeners,
+        ObjectProvider<SagaServices> sagas) {
+      return new EscrowHealthIndicator(address, listeners, sagas);
     }
   }
 

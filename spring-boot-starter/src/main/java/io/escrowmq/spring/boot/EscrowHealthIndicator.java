@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.Health;
@@ -11,15 +12,21 @@ public final class EscrowHealthIndicator implements HealthIndicator {
 
   private final ServerAddress address;
   private final ObjectProvider<EscrowListeners> listeners;
+  private final ObjectProvider<SagaServices> sagas;
 
-  EscrowHealthIndicator(ServerAddress address, ObjectProvider<EscrowListeners> listeners) {
+  EscrowHealthIndicator(
+      ServerAddress address,
+      ObjectProvider<EscrowListeners> listeners,
+      ObjectProvider<SagaServices> sagas) {
     this.address = address;
     this.listeners = listeners;
+    this.sagas = sagas;
   }
 
   @Override
   public Health health() {
-    ServerHealth found = ServerHealth.of(address, listeners.getIfAvailable());
+    ServerHealth found =
+        ServerHealth.of(address, listeners.getIfAvailable(), sagas.getIfAvailable());
     return (found.up() ? Health.up() : Health.down()).withDetails(found.details()).build();
   }
 }

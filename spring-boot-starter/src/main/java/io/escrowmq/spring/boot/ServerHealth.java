@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.ServerCertificates;
 import java.io.IOException;
@@ -30,6 +31,12 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
    * @param listeners the application's, if it has any
    */
   public static ServerHealth of(ServerAddress address, @Nullable EscrowListeners listeners) {
+    return of(address, listeners, null);
+  }
+
+  /** The same, also for the steps of sagas that the application serves. */
+  public static ServerHealth of(
+      ServerAddress address, @Nullable EscrowListeners listeners, @Nullable SagaServices sagas) {
     Map<String, Object> details = new LinkedHashMap<>();
     List<String> outdated = address.tls() ? ServerCertificates.outdated() : List.of();
     if (!outdated.isEmpty()) {
@@ -44,8 +51,12 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
         if (!troubles.isEmpty()) {
           details.put("listeners", troubles);
         }
+        List<String> ofSagas = sagas == null ? List.of() : sagas.troubles();
+        if (!ofSagas.isEmpty()) {
+          details.put("sagas", ofSagas);
+        }
         details.put("server", server);
-        return new ServerHealth(troubles.isEmpty(), details);
+        return new ServerHealth(troubles.isEmpty() && ofSagas.isEmpty(), details);
       }
       failures.add(failure.get());
     }

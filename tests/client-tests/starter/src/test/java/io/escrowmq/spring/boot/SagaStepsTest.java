@@ -14,7 +14,10 @@ import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TestServer;
 import io.escrowmq.spring.Undo;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -160,6 +165,29 @@ class SagaStepsTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> server.server().get("/api/v1/sagas?saga=by-sql&key=k").contains("DOING"));
+  }
+
+  static class Visas {
+    @SagaStep(value = "visa", undo = SagaStep.Undoing.NOTHING)
+    void check(Item item) {}
+  }
+
+  @Test
+  void healthSaysThatAStepGetsNoCommands() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      application("127.0.0.1:" + silent.getLocalPort())
+          .withUserConfiguration(Visas.class)
+          .run(context -> {
+            HealthIndicator health = context.getBean(HealthIndicator.class);
+            await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> health.health().getStatus().equals(Status.DOWN));
+            assertThat(health.health().getDetails())
+                .extractingByKey("sagas")
+                .asString()
+                .contains("step visa");
+          });
+    }
   }
 
   static class NoUndo {
