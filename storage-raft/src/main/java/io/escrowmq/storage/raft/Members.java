@@ -2,6 +2,7 @@ package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister;
+import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,6 +34,7 @@ final class Members implements ServerRegister, AutoCloseable {
   private final TimeSource clock;
   private final Supplier<List<MemberState.Standing>> shards;
   private final Followers followers;
+  private final Runnable onMove;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final MemberList list;
   private final Map<Endpoint, Greeter> greeters = new ConcurrentHashMap<>();
@@ -43,17 +45,22 @@ final class Members implements ServerRegister, AutoCloseable {
   /** A member's last word; it has not been silent for long since {@code sinceNanos}. */
   private record Heard(MemberState state, long atNanos, long sinceNanos) {}
 
-  /** {@code shards} says what this member has of each, and is cheap. */
+  /**
+   * {@code shards} says what this member has of each, and is cheap. {@code onMove} hears at once
+   * that another member serves a shard, or no longer: name servers tell it. It does not block.
+   */
   Members(
       Transport transport,
       MemberList list,
       TimeSource clock,
       Supplier<List<MemberState.Standing>> shards,
-      Followers followers) {
+      Followers followers,
+      Runnable onMove) {
     this.transport = transport;
     this.clock = clock;
     this.shards = shards;
     this.followers = followers;
+    this.onMove = onMove;
     this.list = list;
     list.onChange(this::greetMembers);
   }
@@ -189,6 +196,7 @@ final class Members implements ServerRegister, AutoCloseable {
     list.told(other.member(), other.isWitness());
     followers.heard(other);
     long now = clock.nanos();
+    Heard before = heard.get(other.member());
     heard.compute(
         other.member(),
         (_, last) ->
@@ -198,6 +206,16 @@ final class Members implements ServerRegister, AutoCloseable {
                 last == null || now - last.atNanos() > PATIENCE.toNanos()
                     ? now
                     : last.sinceNanos()));
+    if (before == null || !served(before.state()).equals(served(other))) {
+      onMove.run();
+    }
+  }
+
+  private static List<ShardState> served(MemberState member) {
+    return member.shards().stream()
+        .map(it ->
+            new ShardState(it.shard(), member.server().name(), it.epoch(), it.address(), true))
+        .toList();
   }
 
   @Override

@@ -66,7 +66,9 @@ final class RaftCluster implements SharedStore {
             this::successor,
             this::tellOthers);
     Followers followers = new Followers(groups, list, options.self(), clock);
-    this.members = new Members(transport, list, clock, leases::standings, followers);
+    this.members =
+        new Members(
+            transport, list, clock, leases::standings, followers, () -> listener.get().run());
     this.changes =
         new MemberChanges(list, groups, transport, members::states, settings.directory());
     this.successors = new Successors(members, followers, clock, GroupSettings.peer(options.self()));

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
@@ -36,6 +36,7 @@ final class LightCampaign {
   /** Of each sender between two messages. */
   static final Duration PAUSE = Duration.ofMillis(20);
 
+  private static final Duration SLOW = Duration.ofMillis(100);
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int SENDERS = 16;
   private static final List<String> TOPICS =
@@ -49,8 +50,10 @@ final class LightCampaign {
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
   private final AtomicInteger storedByProcess = new AtomicInteger();
   private final AtomicInteger repeated = new AtomicInteger();
-  private final AtomicLong longestSendNanos = new AtomicLong();
+  private final Queue<SlowSend> slowSends = new ConcurrentLinkedQueue<>();
   private volatile boolean sending = true;
+
+  private record SlowSend(long beginNanos, long ms) {}
 
   /** Kills a server, and returns when it is back. */
   @FunctionalInterface
@@ -104,7 +107,9 @@ final class LightCampaign {
         new ClientEvents() {
           @Override
           public void sent(String topic, long nanos) {
-            longestSendNanos.accumulateAndGet(nanos, Math::max);
+            if (nanos > SLOW.toNanos()) {
+              slowSends.add(new SlowSend(System.nanoTime() - nanos, nanos / 1_000_000));
+            }
           }
 
           @Override
@@ -119,18 +124,27 @@ final class LightCampaign {
         .start();
   }
 
+  private long longestMs(Predicate<SlowSend> which) {
+    return slowSends.stream().filter(which).mapToLong(SlowSend::ms).max().orElse(0);
+  }
+
   private void round(int round, Killer killer) throws Exception {
     Process process = startProcess();
     Thread reader = Thread.ofVirtual().start(() -> follow(process));
     try {
       awaitProgress();
-      longestSendNanos.set(0);
+      slowSends.clear();
+      long killNanos = System.nanoTime();
       Duration gap = killer.strike(round);
       awaitProgress();
       if (!gap.isZero()) {
+        long servedNanos = killNanos + gap.toNanos();
         System.out.printf(
-            "round %d: without a broker for %d ms, longest send %d ms%n",
-            round, gap.toMillis(), longestSendNanos.get() / 1_000_000);
+            "round %d: without a broker for %d ms, longest send %d ms; %d ms while the killed server came back%n",
+            round,
+            gap.toMillis(),
+            longestMs(it -> it.beginNanos() - servedNanos <= 0),
+            longestMs(it -> it.beginNanos() - servedNanos > 0));
       }
     } finally {
       process.toHandle().destroyForcibly();

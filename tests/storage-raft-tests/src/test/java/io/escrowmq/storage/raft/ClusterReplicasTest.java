@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -98,6 +99,25 @@ final class ClusterReplicasTest {
                       .collect(Collectors.toMap(Replica::server, Replica::role)))
               .isEqualTo(roles);
         });
+  }
+
+  /** Else its name server tells the old place until it looks by itself, a second later. */
+  @Test
+  void aServerIsToldWhereAnotherOneServesAShard() {
+    ShardLease lease = awaitLease();
+    RaftCluster leader = servers.get(names().indexOf(lease.server()));
+    RaftCluster other = servers.get((servers.indexOf(leader) + 1) % servers.size());
+    AtomicInteger told = new AtomicInteger();
+    other.onChange(told::incrementAndGet);
+
+    for (String address : List.of("host:1", "host:2", "host:3")) {
+      int before = told.get();
+      assertThat(leader.leases().renew(lease, address, LEASE)).isTrue();
+      Awaitility.await()
+          .atMost(TestGroup.PATIENCE)
+          .until(() ->
+              told.get() > before && other.leases().shards().getFirst().address().equals(address));
+    }
   }
 
   @Test
