@@ -30,6 +30,9 @@ final class NewestFirst<T> {
   /** So little that a search through a million messages leaves the processors to the messages. */
   private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
+  /** However long they take: a server that stalls for a moment must not show an empty page. */
+  private static final int LEAST_LOOKED_AT = 64;
+
   private static final int MOST_IN_ONE_READ = 1024;
   private static final int MOST_AT_FIRST = 64;
   private static final long ENOUGH_BYTES = 1 << 20;
@@ -79,7 +82,7 @@ final class NewestFirst<T> {
     List<T> found = new ArrayList<>();
     Optional<Spot> last = Optional.empty();
     while (!tails.isEmpty()) {
-      if (found.size() == limit || (last.isPresent() && time.nanos() - stopNanos >= 0)) {
+      if (found.size() == limit || (scanned >= LEAST_LOOKED_AT && time.nanos() - stopNanos >= 0)) {
         return new Page<>(found, scanned, last);
       }
       Tail newest = tails.remove();
