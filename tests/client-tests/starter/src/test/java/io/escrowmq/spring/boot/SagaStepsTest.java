@@ -28,6 +28,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -174,15 +175,19 @@ class SagaStepsTest {
 
   @Test
   void healthSaysThatAStepGetsNoCommands() throws IOException {
-    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+    // Each look at the health leaves a connection in its backlog.
+    try (ServerSocket silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
       application("127.0.0.1:" + silent.getLocalPort())
           .withUserConfiguration(Visas.class)
           .run(context -> {
             HealthIndicator health = context.getBean(HealthIndicator.class);
-            await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> health.health().getStatus().equals(Status.DOWN));
-            assertThat(health.health().getDetails())
+            Health found =
+                await()
+                    .atMost(Duration.ofMinutes(1))
+                    .pollInterval(Duration.ofMillis(250))
+                    .until(health::health, it -> it.getDetails().containsKey("sagas"));
+            assertThat(found.getStatus()).isEqualTo(Status.DOWN);
+            assertThat(found.getDetails())
                 .extractingByKey("sagas")
                 .asString()
                 .contains("step visa");
