@@ -36,6 +36,9 @@ record UnservedStep(String name, SagaEntry saga) {
             .forEach(step -> asked.putIfAbsent(step.name(), new UnservedStep(step.name(), saga)));
       }
     }
+    if (asked.isEmpty()) {
+      return List.of();
+    }
     Set<String> groups = Set.copyOf(GroupLags.names(broker));
     return asked.values().stream()
         .filter(step -> !groups.contains(step.name()))

@@ -24,6 +24,7 @@ import io.escrowmq.spi.protocol.security.ResourcePattern;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.TimeSource;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -194,7 +195,7 @@ final class SagasTest {
   }
 
   private List<@Nullable String> unserved(Duration later) {
-    long thenMs = System.currentTimeMillis() + later.toMillis();
+    long thenMs = TimeSource.system().nowMs() + later.toMillis();
     return Inspection.of(broker(), server.node().health(), List.of(), thenMs).findings().stream()
         .filter(it -> it.code() == Finding.Code.SAGA_STEP_UNSERVED)
         .<@Nullable String>map(Finding::subject)
