@@ -28,6 +28,7 @@
     <module>storage-commitlog</module>
     <module>storage-rocksdb</module>
     <module>storage-raft</module>
+    <module>stream-coordinator</module>
     <module>tx-coordinator</module>
     <module>spi-protocol</module>
     <module>saga-coordinator</module>
@@ -59,6 +60,7 @@
     <module>client-light</module>
     <module>client-java</module>
     <module>saga</module>
+    <module>streams</module>
     <module>spring</module>
     <module>spring-boot-starter</module>
     <module>spring-boot-3-starter</module>
@@ -238,6 +240,11 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>saga-coordinator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>escrowmq-stream-coordinator</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -36,6 +36,16 @@
       </dependency>
       <dependency>
         <groupId>io.escrowmq</groupId>
+        <artifactId>escrowmq-stream-coordinator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>escrowmq-streams</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
         <artifactId>escrowmq-spring</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-stream-coordinator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>spi-storage-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -264,6 +264,13 @@ public final class Wire {
         : Exchange.begin(session.transport(), ask);
   }
 
+  /** The same for a request that does no harm when it comes twice, and has to succeed. */
+  public CompletableFuture<Frame> askRepeatable(String broker, Request request, String what) {
+    Link link = session.routes().brokers().named(broker);
+    return Exchange.begin(
+        session.transport(), new Exchange.Ask(link, request, what, Set.of(), () -> true, true));
+  }
+
   /** Asks any name server, and waits. {@link Codes#NOTHING_STORED} is no failure. */
   public Frame askNameServer(Request request, String what) {
     return await(session.routes().ask(request, what, Codes.NOTHING_STORED));

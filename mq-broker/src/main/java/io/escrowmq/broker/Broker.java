@@ -19,6 +19,7 @@ import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.access.CheckedBroker;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.streams.StreamServices;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StoreIntake;
@@ -199,6 +200,11 @@ public final class Broker implements BrokerServices, AutoCloseable {
   @Override
   public OffsetServices offsets() {
     return parts.offsets;
+  }
+
+  @Override
+  public StreamServices streams() {
+    return parts.engines.streams();
   }
 
   @Override

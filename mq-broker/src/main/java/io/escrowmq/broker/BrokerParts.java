@@ -38,6 +38,7 @@ import io.escrowmq.broker.sending.SendBacks;
 import io.escrowmq.broker.sending.Sending;
 import io.escrowmq.broker.sending.Transactions;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.streams.StreamEngine;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.Throttle;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -77,11 +78,14 @@ final class BrokerParts {
   final Groups groups;
   final Offsets offsets;
   final Operations operations;
-  private final SagaEngine sagas;
+  final Engines engines;
   private final Housekeeping housekeeping;
   private final Rates rates;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Registration arrivals = () -> {};
+
+  /** What applications have the broker do beyond messages. */
+  record Engines(SagaEngine sagas, StreamEngine streams) {}
 
   BrokerParts(BrokerCore core) {
     this.core = core;
@@ -134,7 +138,12 @@ final class BrokerParts {
     groups = new Groups(core.registry(), core.topics(), side.filters(), startOffsets);
     offsets = new Offsets(core.storage(), core.topics(), core.offsets());
     rates = new Rates(core.counters(), time);
-    sagas = new SagaEngine(sagaWorld());
+    engines =
+        new Engines(
+            new SagaEngine(sagaWorld()),
+            new StreamEngine(
+                new StreamEngine.World(
+                    side, inlet, groups, encoder, core.ids(), core.audit(), settings)));
     operations = operations(side, inlet, encoder, sendBacks);
     housekeeping = new Housekeeping(core.background(), core.counters());
   }
@@ -185,7 +194,8 @@ final class BrokerParts {
             (group, moved) -> {
               sendBacks.forget(group);
               consuming.moved(group, moved);
-            });
+            },
+            engines.streams()::requireOrdinaryGroup);
     return new BrokerOperations(
         directory,
         new StoredValues(core.storage(), core.audit()),
@@ -193,7 +203,8 @@ final class BrokerParts {
         rates::all,
         desk(),
         new LetterDesk(side, core.registry(), inlet, core.audit(), encoder, directory),
-        new StoredSagaDesk(sagas, sagaWorld(), core.settings().transactions().fourEyes()),
+        new StoredSagaDesk(engines.sagas(), sagaWorld(), core.settings().transactions().fourEyes()),
+        engines.streams().desk(),
         core.audit(),
         core.counters().flow,
         core.unread(),
@@ -228,7 +239,7 @@ final class BrokerParts {
     }
     core.delivery().start();
     core.coordinator().start();
-    sagas.start();
+    engines.sagas().start();
     BrokerSettings settings = core.settings();
     housekeeping.every(
         settings.timings().memberScan().toMillis(), "looking for silent clients", this::expire);
@@ -236,7 +247,7 @@ final class BrokerParts {
     housekeeping.every(
         settings.timings().retention().toMillis(),
         "removing old messages",
-        () -> core.retain(sagas));
+        () -> core.retain(engines.sagas()));
     core.clock().start(core.storage());
     LOG.info(
         "broker {} of cluster {} serves {} topics and {} consumer groups",
@@ -248,12 +259,14 @@ final class BrokerParts {
 
   private void appended(QueueId queue) {
     consuming.appended(queue);
-    sagas.appended(queue);
+    engines.sagas().appended(queue);
+    engines.streams().appended(queue);
   }
 
   private Set<QueueId> waitedFor() {
     Set<QueueId> all = new HashSet<>(consuming.waitedFor());
-    all.addAll(sagas.waitedFor());
+    all.addAll(engines.sagas().waitedFor());
+    all.addAll(engines.streams().waitedFor());
     return all;
   }
 
@@ -271,13 +284,14 @@ final class BrokerParts {
     Map<String, Long> statistics = new TreeMap<>();
     core.addTo(statistics);
     consuming.addTo(statistics);
-    sagas.addTo(statistics);
+    engines.sagas().addTo(statistics);
     return statistics;
   }
 
   boolean drain(Duration atMost) {
-    sagas.close();
+    engines.sagas().close();
     core.gate().close();
+    engines.streams().close();
     consuming.close();
     TimeSource time = core.background().time();
     long deadline = time.nanos() + atMost.toNanos();
@@ -298,8 +312,9 @@ final class BrokerParts {
     if (!closed.compareAndSet(false, true)) {
       return false;
     }
-    sagas.close();
+    engines.sagas().close();
     core.gate().close();
+    engines.streams().close();
     consuming.close();
     arrivals.close();
     housekeeping.close();

@@ -8,6 +8,7 @@ import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ public record BrokerOperations(
     TransactionDesk transactionDesk,
     MessageDesk messageDesk,
     SagaDesk sagaDesk,
+    StreamDesk streamDesk,
     AuditLog auditLog,
     Flow flow,
     RetentionReport retention,

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param escrow where messages wait for another attempt
  * @param moved hears which group an operator moved, and where to
+ * @param requireOrdinary refuses a group whose offsets are not the operator's to change
  */
 public record Directory(
     Groups.Registry registry,
@@ -47,7 +49,8 @@ public record Directory(
     OffsetTable offsets,
     OffsetServices queues,
     Escrow escrow,
-    BiConsumer<String, Map<QueueId, Long>> moved)
+    BiConsumer<String, Map<QueueId, Long>> moved,
+    java.util.function.Consumer<String> requireOrdinary)
     implements GroupDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(Directory.class);
@@ -77,6 +80,7 @@ public record Directory(
 
   @Override
   public void delete(String consumerGroup, boolean withOffsets) {
+    requireOrdinary.accept(consumerGroup);
     if (registry.table().contains(consumerGroup)) {
       registry.table().remove(consumerGroup);
       topics.delete(TopicNames.retryOf(consumerGroup));
@@ -150,6 +154,7 @@ public record Directory(
 
     @Override
     public void move(String consumerGroup, Map<QueueId, Long> target) {
+      requireOrdinary.accept(consumerGroup);
       target.forEach((queue, offset) -> Offsets.check(topics, consumerGroup, queue, offset));
       Failures.run(() -> offsets.move(consumerGroup, target));
       moved.accept(consumerGroup, target);

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.settings;
 
+import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.List;
  * @param transactions how undecided transactions are treated
  * @param security whether clients are asked who they are
  * @param retention when messages are deleted
+ * @param streams what a stream application may use
  */
 public record BrokerSettings(
     String cluster,
@@ -26,7 +28,8 @@ public record BrokerSettings(
     Timings timings,
     TransactionRules transactions,
     SecuritySettings security,
-    RetentionRules retention) {
+    RetentionRules retention,
+    StreamLimits streams) {
 
   public static final BrokerSettings DEFAULT =
       new BrokerSettings(
@@ -38,7 +41,8 @@ public record BrokerSettings(
           Timings.DEFAULT,
           TransactionRules.DEFAULT,
           SecuritySettings.OPEN,
-          RetentionRules.DEFAULT);
+          RetentionRules.DEFAULT,
+          StreamLimits.DEFAULT);
 
   public BrokerSettings {
     TopicNames.requireLegal("cluster name", cluster);
@@ -47,33 +51,65 @@ public record BrokerSettings(
 
   public BrokerSettings withName(String changed) {
     return new BrokerSettings(
-        cluster, changed, region, topics, limits, timings, transactions, security, retention);
+        cluster,
+        changed,
+        region,
+        topics,
+        limits,
+        timings,
+        transactions,
+        security,
+        retention,
+        streams);
   }
 
   public BrokerSettings withTopics(Topics changed) {
     return new BrokerSettings(
-        cluster, name, region, changed, limits, timings, transactions, security, retention);
+        cluster,
+        name,
+        region,
+        changed,
+        limits,
+        timings,
+        transactions,
+        security,
+        retention,
+        streams);
   }
 
   public BrokerSettings withLimits(Limits changed) {
     return new BrokerSettings(
-        cluster, name, region, topics, changed, timings, transactions, security, retention);
+        cluster,
+        name,
+        region,
+        topics,
+        changed,
+        timings,
+        transactions,
+        security,
+        retention,
+        streams);
   }
 
   public BrokerSettings withChecks(CheckPolicy changed) {
     TransactionRules rules = transactions.withChecks(changed);
     return new BrokerSettings(
-        cluster, name, region, topics, limits, timings, rules, security, retention);
+        cluster, name, region, topics, limits, timings, rules, security, retention, streams);
   }
 
   public BrokerSettings withSecurity(SecuritySettings changed) {
     return new BrokerSettings(
-        cluster, name, region, topics, limits, timings, transactions, changed, retention);
+        cluster, name, region, topics, limits, timings, transactions, changed, retention, streams);
   }
 
   public BrokerSettings withRetention(RetentionRules changed) {
     return new BrokerSettings(
-        cluster, name, region, topics, limits, timings, transactions, security, changed);
+        cluster, name, region, topics, limits, timings, transactions, security, changed, streams);
+  }
+
+  public BrokerSettings withStreams(StreamLimits changed) {
+    return new BrokerSettings(
+        cluster, name, region, topics, limits, timings, transactions, security, retention, changed);
   }
 
   /**

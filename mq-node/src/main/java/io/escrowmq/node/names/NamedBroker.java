@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.access.CheckedBroker;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.streams.StreamServices;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,6 +108,12 @@ public final class NamedBroker implements BrokerServices {
   @Override
   public OffsetServices offsets() {
     return offsets;
+  }
+
+  /** Whichever name is asked: an instance reads the queues by the numbers of the broker itself. */
+  @Override
+  public StreamServices streams() {
+    return broker.streams();
   }
 
   @Override

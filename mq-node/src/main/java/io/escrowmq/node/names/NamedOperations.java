@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
@@ -49,6 +50,11 @@ record NamedOperations(BrokerServices broker, Share share, ResetRelay resets)
   @Override
   public SagaDesk sagaDesk() {
     return broker.operations().sagaDesk();
+  }
+
+  @Override
+  public StreamDesk streamDesk() {
+    return broker.operations().streamDesk();
   }
 
   @Override

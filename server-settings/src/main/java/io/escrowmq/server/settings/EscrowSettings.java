@@ -31,6 +31,7 @@ public record EscrowSettings(
     @OwnSettings.Of(OwnSettings.PROTOCOLS) Map<String, Map<String, String>> protocols,
     @DefaultValue Topics topics,
     @DefaultValue Transactions transactions,
+    @DefaultValue Streams streams,
     Map<String, Intake> intake,
     @DefaultValue Backup backup,
     @DefaultValue AccessSettings security) {
@@ -80,6 +81,7 @@ public record EscrowSettings(
         clients,
         topics,
         transactions,
+        streams,
         intake,
         backup,
         security);
@@ -234,6 +236,20 @@ public record EscrowSettings(
           .positive("check-max-interval", checkMaxInterval)
           .between("check-jitter-percent", checkJitterPercent, 0, 50)
           .positive("four-eyes-window", fourEyesWindow)
+          .check();
+    }
+  }
+
+  /** What a stream application may use of each broker. */
+  public record Streams(
+      @DefaultValue("2GB") DataSize maxStateSize,
+      @DefaultValue("20000000") int maxStateRows,
+      @DefaultValue("100") int maxApplications) {
+    public Streams {
+      Range.of(PREFIX + ".streams.")
+          .require("max-state-size", maxStateSize.toBytes() > 0, " must be more than 0")
+          .between("max-state-rows", maxStateRows, 1, Integer.MAX_VALUE)
+          .between("max-applications", maxApplications, 1, 10_000)
           .check();
     }
   }

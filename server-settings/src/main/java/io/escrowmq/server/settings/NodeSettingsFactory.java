@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.tx.OperatorDecisions.FourEyes;
 import io.escrowmq.tx.Randomness;
 import io.escrowmq.tx.requests.ExternalCheck;
@@ -184,7 +185,11 @@ public final class NodeSettingsFactory {
         transactions(settings),
         SecuritySettingsFactory.from(settings.security()),
         new RetentionRules(
-            retention(settings), settings.storage().retention().deleteUnreadWhenFull()));
+            retention(settings), settings.storage().retention().deleteUnreadWhenFull()),
+        new StreamLimits(
+            settings.streams().maxStateSize().toBytes(),
+            settings.streams().maxStateRows(),
+            settings.streams().maxApplications()));
   }
 
   private static boolean autoCreate(EscrowSettings settings) {

@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.streams.StreamServices;
 
 /**
  * The door to the broker. Thread-safe.
@@ -37,6 +38,14 @@ public interface BrokerServices {
 
   /** Consumer offsets, queue bounds and look-ups. */
   OffsetServices offsets();
+
+  /** Tasks, state and commits of stream applications. */
+  default StreamServices streams() {
+    throw new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        "no stream application can run here",
+        "Ask a broker that a route names.");
+  }
 
   /** What operators see and do. */
   Operations operations();

@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
@@ -41,6 +42,11 @@ public interface Operations {
   /** Sagas, and what operators do about them. */
   default SagaDesk sagaDesk() {
     throw new UnsupportedOperationException("this server plays no sagas");
+  }
+
+  /** Stream applications, and what operators do about them. */
+  default StreamDesk streamDesk() {
+    throw new UnsupportedOperationException("this server runs no streams");
   }
 
   /** What operators changed. */

@@ -1,6 +1,8 @@
 package io.escrowmq.spi.storage;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -18,6 +20,16 @@ public interface Tables {
 
   /** The row with this key. */
   Optional<TableRow> get(String table, Bytes key);
+
+  /**
+   * The rows with these keys; keys without a row are left out. Each is as {@link #get} would give
+   * it, not all as of one moment. An engine that asks a database does better than this loop.
+   */
+  default Map<Bytes, TableRow> getAll(String table, List<Bytes> keys) {
+    Map<Bytes, TableRow> rows = HashMap.newHashMap(keys.size());
+    keys.forEach(key -> get(table, key).ifPresent(row -> rows.put(key, row)));
+    return rows;
+  }
 
   /**
    * Rows whose key begins with the prefix, in key order, beginning after the given key.

@@ -21,6 +21,9 @@ public record WriteBatch(
   /** Most message, key and value bytes in one batch. */
   public static final int MAX_BYTES = 16 * 1024 * 1024;
 
+  /** The table with the state of streams, which grows as messages do. */
+  public static final String STATE_TABLE = "stream-state";
+
   public WriteBatch {
     mutations = List.copyOf(mutations);
     if (mutations.isEmpty()) {
@@ -44,15 +47,17 @@ public record WriteBatch(
   }
 
   /**
-   * True if the batch stores messages. Others (decisions, table rows) are small: an engine that is
-   * {@link StorageHealth.State#FULL} lets them go on while it can.
+   * True if the batch stores messages, or rows of {@link #STATE_TABLE}. Others (decisions, other
+   * rows) are small: an engine that is {@link StorageHealth.State#FULL} lets them go on while it
+   * can.
    */
   public boolean carriesMessages() {
     for (Mutation mutation : mutations) {
       if (mutation instanceof Mutation.Append
           || mutation instanceof Mutation.Hold
           || mutation instanceof Mutation.Restore.Visible
-          || mutation instanceof Mutation.Restore.Held) {
+          || mutation instanceof Mutation.Restore.Held
+          || (mutation instanceof Mutation.Put put && put.table().equals(STATE_TABLE))) {
         return true;
       }
     }

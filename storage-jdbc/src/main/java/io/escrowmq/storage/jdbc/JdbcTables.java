@@ -9,11 +9,16 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads of table rows, all from the database. */
 final class JdbcTables implements Tables {
+
+  /** Most keys of one statement. */
+  private static final int KEYS_AT_ONCE = 512;
 
   private final Reads readers;
   private final String select;
@@ -37,6 +42,26 @@ final class JdbcTables implements Tables {
             JdbcTables::row,
             table,
             key.toArray()));
+  }
+
+  @Override
+  public Map<Bytes, TableRow> getAll(String table, List<Bytes> keys) {
+    Map<Bytes, TableRow> rows = HashMap.newHashMap(keys.size());
+    for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
+      List<byte[]> some = new ArrayList<>();
+      keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE))
+          .forEach(key -> some.add(key.toArray()));
+      // Drivers and databases keep a plan for each text of a statement: let there be few.
+      while (Integer.bitCount(some.size()) != 1) {
+        some.add(some.getFirst());
+      }
+      String query =
+          select + "where table_name = ? and row_key in (?" + ", ?".repeat(some.size() - 1) + ")";
+      readers
+          .read(sql -> sql.list(query, JdbcTables::row, table, some))
+          .forEach(row -> rows.put(row.key(), row));
+    }
+    return rows;
   }
 
   @Override

@@ -16,7 +16,8 @@ final class Modules {
           Map.entry("spi.storage", Set.of()),
           Map.entry("certificates", Set.of()),
           Map.entry("spi.storage.testkit", Set.of("spi.storage")),
-          Map.entry("spi.protocol", Set.of("spi.storage")),
+          Map.entry("stream.coordinator", Set.of()),
+Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
           Map.entry(
               "spi.protocol.testkit", Set.of("spi.protocol", "spi.storage", "broker", "node")),
           Map.entry("rocksdb.files", Set.of("spi.storage")),
@@ -26,11 +27,11 @@ final class Modules {
           Map.entry("storage.raft", Set.of("certificates", "spi.storage", "storage.commitlog")),
           Map.entry("tx", Set.of("spi.protocol", "spi.storage")),
           Map.entry("protocol.net", Set.of("certificates", "spi.protocol", "spi.storage")),
-          Map.entry("protocol.remoting", Set.of("protocol.net", "spi.protocol", "spi.storage")),
+          Map.entry("protocol.remoting", Set.of("protocol.net", "spi.protocol", "spi.storage", "stream.coordinator")),
           Map.entry("protocol.grpc", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("protocol.http", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("saga.coordinator", Set.of("spi.protocol", "spi.storage")),
-          Map.entry("broker", Set.of("saga.coordinator", "spi.protocol", "spi.storage", "tx")),
+          Map.entry("broker", Set.of("saga.coordinator", "spi.protocol", "spi.storage", "stream.coordinator", "tx")),
           Map.entry("node", Set.of("broker", "spi.protocol", "spi.storage", "tx")),
           // What applications have in their databases: the server prints the scripts.
           Map.entry("inbox", Set.of()),
@@ -43,15 +44,7 @@ final class Modules {
           Map.entry(
               "server.settings",
               Set.of(
-                  "server.checks",
-                  "server.files",
-                  "node",
-                  "broker",
-                  "tx",
-                  "spi.protocol",
-                  "spi.storage")),
-          Map.entry(
-              "commandline",
+                  "server.checks", "server.files", "node", "broker", "tx", "spi.protocol", "spi.storage", "stream.coordinator")), Map.entry( "commandline",
               Set.of(
                   "certificates",
                   "server.files",
@@ -82,12 +75,7 @@ final class Modules {
                   "commandline",
                   "server.checks",
                   "server.files",
-                  "server.settings",
-                  "node",
-                  "broker",
-                  "tx",
-                  "spi.protocol",
-                  "spi.storage")));
+                  "server.settings", "node", "broker", "tx", "spi.protocol", "spi.storage", "stream.coordinator")));
 
   /**
    * Packages of libraries that only some modules may touch, with the package tails of those

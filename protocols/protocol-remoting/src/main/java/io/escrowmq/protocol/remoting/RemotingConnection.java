@@ -10,6 +10,7 @@ import io.escrowmq.protocol.remoting.wire.Language;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.RemotingFrame;
+import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ClientSoftware;
@@ -308,7 +309,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   }
 
   private void accept(RemotingCommand command, RemotingRequest request, int bodyBytes) {
-    boolean pull = request instanceof Pull || PopRequests.mayWait(command.code());
+    boolean pull = mayWait(command, request);
     if (pull && !unanswered.takesPull()) {
       node.traffic().count(Traffic.Event.REQUESTS_REFUSED);
       send(
@@ -345,6 +346,12 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
         channel.eventLoop().execute(this::leave);
       }
     });
+  }
+
+  private static boolean mayWait(RemotingCommand command, RemotingRequest request) {
+    return request instanceof Pull
+        || PopRequests.mayWait(command.code())
+        || command.code() == RequestCodes.READ_EVENTS;
   }
 
   private void begin(boolean pull, int bodyBytes) {

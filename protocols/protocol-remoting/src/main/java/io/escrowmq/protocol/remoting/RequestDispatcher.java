@@ -59,6 +59,8 @@ final class RequestDispatcher {
       case RemotingRequest.LookUp(Fields ask) -> offsets.answer(ask, from);
       case RemotingRequest.Popping(Fields ask) -> pops.answer(ask, from);
       case RemotingRequest.Joint(Fields ask, ByteBuffer body) -> joints.answer(ask, body, from);
+      case RemotingRequest.Streaming(int code, ByteBuffer body) ->
+          StreamingRequests.answer(services, code, body, from);
       case RemotingRequest.Route route -> from.beside(() -> topics.route(route));
       case RemotingRequest.CreateTopic create -> {
         Author author = from.author();

@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.protocol.streams.StreamServices;
 
 /**
  * A broker's services for one caller. Who it is and who may log in is for everybody: without that
@@ -91,6 +92,11 @@ public final class CheckedBroker implements BrokerServices {
   @Override
   public OffsetServices offsets() {
     return new CheckedOffsets(broker.offsets(), access);
+  }
+
+  @Override
+  public StreamServices streams() {
+    return new CheckedStreams(broker.streams(), access);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
@@ -51,6 +52,11 @@ record CheckedOperations(BrokerServices broker, Operations operations, Access ac
   @Override
   public SagaDesk sagaDesk() {
     return new CheckedSagas(operations.sagaDesk(), access);
+  }
+
+  @Override
+  public StreamDesk streamDesk() {
+    return new CheckedStreamDesk(operations.streamDesk(), access);
   }
 
   @Override

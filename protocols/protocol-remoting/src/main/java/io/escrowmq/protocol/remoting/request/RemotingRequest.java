@@ -129,6 +129,9 @@ public sealed interface RemotingRequest {
   /** Whatever is asked about transactions of several messages. */
   record Joint(Fields fields, ByteBuffer body) implements Unread {}
 
+  /** Whatever an instance of a stream application asks. */
+  record Streaming(int code, ByteBuffer body) implements Unread {}
+
   /** Whatever no client asks, but maybe a tool. */
   record Administer(Fields fields) implements Unread {}
 

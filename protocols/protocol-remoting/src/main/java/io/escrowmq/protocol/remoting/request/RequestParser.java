@@ -78,6 +78,12 @@ public final class RequestParser {
           RequestCodes.DECIDE_TRANSACTION,
           RequestCodes.VIEW_TRANSACTION ->
           new RemotingRequest.Joint(fields, body);
+      case RequestCodes.TAKE_TASKS,
+          RequestCodes.COMMIT_TASKS,
+          RequestCodes.READ_STATE,
+          RequestCodes.READ_EVENTS,
+          RequestCodes.OPEN_STREAMS ->
+          new RemotingRequest.Streaming(command.code(), body);
       case RequestCodes.POP_MESSAGE,
           RequestCodes.PEEK_MESSAGE,
           RequestCodes.NOTIFICATION,

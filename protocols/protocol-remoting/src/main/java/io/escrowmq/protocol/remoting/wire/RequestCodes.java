@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.remoting.wire;
 
+import io.escrowmq.stream.coordinator.StreamRequests;
+
 /**
  * Request codes of the Apache RocketMQ remoting protocol that this server answers or sends. Names
  * follow the protocol so that they can be searched for.
@@ -111,6 +113,12 @@ public final class RequestCodes {
   public static final int ADD_TO_TRANSACTION = 30_002;
   public static final int DECIDE_TRANSACTION = 30_003;
   public static final int VIEW_TRANSACTION = 30_004;
+  public static final int TAKE_TASKS = StreamRequests.TAKE_TASKS;
+  public static final int COMMIT_TASKS = StreamRequests.COMMIT_TASKS;
+  public static final int READ_STATE = StreamRequests.READ_STATE;
+  public static final int READ_EVENTS = StreamRequests.READ_EVENTS;
+  public static final int OPEN_STREAMS = StreamRequests.OPEN_STREAMS;
+
   public static final int POP_MESSAGE = 200_050;
   public static final int ACK_MESSAGE = 200_051;
   public static final int PEEK_MESSAGE = 200_052;

@@ -1,0 +1,141 @@
+package io.escrowmq.broker.streams;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.CommitRules;
+import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Turns a commit into one batch. Thread-safe; blocks. */
+record Commits(StreamEngine.World world) {
+  /** The second look finds what came between the first one and the write. */
+  private static final int TRIES = 3;
+
+  private static final int LOOKED_UP_AT_ONCE = 64;
+
+  Commit.Verdict apply(KnownApplication application, Commit commit, InetSocketAddress from) {
+    CommitRules.check(commit, application.row());
+    List<TaskName> names = commit.tasks().stream().map(it -> it.row().name()).toList();
+    for (int attempt = 0; attempt < TRIES; attempt++) {
+      StreamTables.TaskRows stored = world.tables().tasks(application.name(), names);
+      Commit.Verdict verdict = CommitRules.judge(commit, stored.rows());
+      if (verdict != Commit.Verdict.APPLIED) {
+        stored.rows().values().forEach(application::stored);
+        return verdict;
+      }
+      if (!reportsTruly(application, commit)) {
+        // Unless a twin of this request was applied meanwhile.
+        if (stored.equals(world.tables().tasks(application.name(), names))) {
+          application.distrusted = true;
+          throw new StreamRefusal(
+              "a commit says that a row of state was other than it is",
+              "Start the instance again. If somebody has changed the store by hand, reset the application.");
+        }
+      } else if (write(application, commit, stored, from)) {
+        return verdict;
+      }
+    }
+    return Commit.Verdict.FENCED;
+  }
+
+  /** Limits rest on what commits say of the rows that they replace: one of them is looked up. */
+  private boolean reportsTruly(KnownApplication application, Commit commit) {
+    List<Commit.Change> changes = new ArrayList<>();
+    commit.tasks().forEach(task -> changes.addAll(task.changes()));
+    List<Commit.Change> sample =
+        application.distrusted || changes.isEmpty()
+            ? changes
+            : List.of(changes.get(Math.floorMod(world.ids().fresh().hashCode(), changes.size())));
+    byte[] prefix = StreamTables.prefix(application.name()).toArray();
+    for (int from = 0; from < sample.size(); from += LOOKED_UP_AT_ONCE) {
+      List<Commit.Change> some =
+          sample.subList(from, Math.min(sample.size(), from + LOOKED_UP_AT_ONCE));
+      List<Bytes> keys = some.stream().map(it -> StreamTables.stateKey(prefix, it.key())).toList();
+      Map<Bytes, TableRow> found = world.side().storage().tables().getAll(StreamTables.STATE, keys);
+      for (int i = 0; i < keys.size(); i++) {
+        TableRow row = found.get(keys.get(i));
+        if (some.get(i).bytesBefore()
+            != (row == null ? Commit.Change.ABSENT : row.value().size())) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private boolean write(
+      KnownApplication application,
+      Commit commit,
+      StreamTables.TaskRows stored,
+      InetSocketAddress from) {
+    List<Mutation> batch = new ArrayList<>(commit.changes());
+    List<TaskRow> rows = new ArrayList<>();
+    byte[] prefix = StreamTables.prefix(application.name()).toArray();
+    StateSize growth = StateSize.NONE;
+    long bytes = 0;
+    for (Commit.Task task : commit.tasks()) {
+      StateSize its = task.growth();
+      growth = growth.plus(its);
+      rows.add(
+          task.row()
+              .withSize(requireNonNull(stored.rows().get(task.row().name())).size().plus(its)));
+      batch.addAll(stored.replacing(application.name(), rows.getLast()));
+      for (Commit.Change change : task.changes()) {
+        Bytes key = StreamTables.stateKey(prefix, change.key());
+        bytes += key.size() + change.value().length;
+        batch.add(
+            change.deletes()
+                ? new Mutation.Delete(StreamTables.STATE, key)
+                : new Mutation.Put(StreamTables.STATE, key, Bytes.wrap(change.value())));
+      }
+    }
+    world.settings().streams().check(application.name(), application.size(), growth);
+    Results results = new Results(world, application.row(), from);
+    commit.outputs().forEach(output -> batch.add(results.append(output)));
+    commit
+        .letters()
+        .forEach(letter -> batch.add(Letters.append(world, application.row(), letter, from)));
+    WriteBatch whole = new WriteBatch(batch, Optional.empty());
+    if (!Failures.await(
+        world.inlet().write(whole, bytes + results.bytes(), WriteReceipt::applied))) {
+      return false;
+    }
+    results.count();
+    world.side().counters().deadLettered.add(commit.letters().size());
+    rows.forEach(row -> committed(application, row));
+    return true;
+  }
+
+  private void committed(KnownApplication application, TaskRow row) {
+    application.stored(row);
+    TaskName name = row.name();
+    if (!name.isPartition()) {
+      application.show(
+          new QueueId(name.topic(), name.number()),
+          row.progress().position(TaskRow.SOURCE),
+          world.side().offsets());
+    } else if (!row.progress().positions().isEmpty()) {
+      for (String step : application.row().plan().handOvers()) {
+        application.show(
+            new QueueId(application.row().handOverTopic(step), name.number()),
+            row.progress().position(TaskRow.input(step, world.broker())),
+            world.side().offsets());
+      }
+    }
+  }
+}

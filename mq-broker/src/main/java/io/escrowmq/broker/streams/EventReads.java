@@ -1,0 +1,194 @@
+package io.escrowmq.broker.streams;
+
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.Assignment;
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Plan;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.StreamLimits;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads the queues of an instance. The order of the looks is what makes time safe: events, then the
+ * clock, then the tasks, then the ends of the queues. So whoever has read a queue to that end has
+ * all that the tasks had sent when they were that far. Thread-safe; blocks.
+ */
+record EventReads(
+    StreamEngine.World world, Applications applications, Arrivals arrivals, long servingSinceMs) {
+  private static final int MOST_CURSORS = StreamLimits.SOURCE_TASKS + Plan.MOST * Layout.PARTITIONS;
+
+  ReadEvents.Answer read(KnownApplication application, ReadEvents request) {
+    List<QueueId> queues = queues(application, request.cursors());
+    if (request.waitMs() > 0 && !hasNews(application, request, queues)) {
+      Set<QueueId> wanted = new HashSet<>();
+      for (int i = 0; i < queues.size(); i++) {
+        if (request.cursors().get(i).mostEvents() > 0) {
+          wanted.add(queues.get(i));
+        }
+      }
+      try (Arrivals.Wait wait = arrivals.begin(application.name(), wanted)) {
+        if (!hasNews(application, request, queues)) {
+          wait.await(request.waitMs());
+        }
+      }
+      world.side().gate().checkOpen();
+    }
+    return answer(application, request, queues);
+  }
+
+  private boolean hasNews(KnownApplication application, ReadEvents request, List<QueueId> queues) {
+    for (int i = 0; i < queues.size(); i++) {
+      ReadEvents.Cursor cursor = request.cursors().get(i);
+      if (cursor.mostEvents() > 0
+          && world.side().log().bounds(queues.get(i)).max() != cursor.from()) {
+        return true;
+      }
+    }
+    return application.assigned(Assignment::revision) != request.revision();
+  }
+
+  /** Refuses what the application may not read. */
+  private List<QueueId> queues(KnownApplication application, List<ReadEvents.Cursor> cursors) {
+    if (cursors.size() > MOST_CURSORS) {
+      throw new StreamRefusal(
+          "a request reads at most " + MOST_CURSORS + " queues", "Ask for fewer.");
+    }
+    Optional.ofNullable(world.side().checks().groups().stored(application.name()))
+        .ifPresent(world.side().checks().throttle()::admit);
+    Map<String, String> steps = new HashMap<>();
+    Map<String, String> inputs = new HashMap<>();
+    List<QueueId> queues = new ArrayList<>(cursors.size());
+    for (ReadEvents.Cursor cursor : cursors) {
+      String topic =
+          (cursor.handedOver() ? steps : inputs)
+              .computeIfAbsent(cursor.name(), _ -> topic(application.row(), cursor));
+      QueueId queue = new QueueId(topic, cursor.queue());
+      if (cursor.committed() > 0 && cursor.committed() <= world.side().log().bounds(queue).max()) {
+        application.show(queue, cursor.committed(), world.side().offsets());
+      }
+      queues.add(queue);
+    }
+    return queues;
+  }
+
+  private String topic(ApplicationRow row, ReadEvents.Cursor cursor) {
+    String name = cursor.name();
+    if (!(cursor.handedOver() ? row.plan().handOvers() : row.plan().inputs()).contains(name)) {
+      throw new StreamRefusal(
+          "the topology of %s that started last does not read %s".formatted(row.name(), name),
+          "Stop the instances that have another topology.");
+    }
+    if (cursor.handedOver()) {
+      return row.handOverTopic(name);
+    }
+    world.side().checks().mayConsume(row.name(), name);
+    world.topics().configured(name).ifPresent(_ -> world.side().checks().readable(name));
+    return name;
+  }
+
+  private ReadEvents.Answer answer(
+      KnownApplication application, ReadEvents request, List<QueueId> queues) {
+    List<List<ReadEvents.Event>> events =
+        new ArrayList<>(Collections.nCopies(queues.size(), List.of()));
+    int bytes = 0;
+    int count = 0;
+    // Not always the same queue first: the last ones would starve behind large messages.
+    int first = queues.isEmpty() ? 0 : world.ids().turn(queues.size());
+    for (int n = 0;
+        n < queues.size() && bytes < ReadEvents.MOST_BYTES && count < ReadEvents.MOST_EVENTS;
+        n++) {
+      int i = (first + n) % queues.size();
+      ReadEvents.Cursor cursor = request.cursors().get(i);
+      if (cursor.mostEvents() > 0
+          && world.side().log().bounds(queues.get(i)).max() > cursor.from()) {
+        events.set(i, new ArrayList<>());
+        ReadLimits limits =
+            new ReadLimits(
+                Math.min(cursor.mostEvents(), ReadEvents.MOST_EVENTS - count),
+                Math.clamp(cursor.mostBytes(), 1, ReadEvents.MOST_BYTES - bytes));
+        bytes += read(application, cursor, queues.get(i), limits, events.get(i));
+        count += events.get(i).size();
+      }
+    }
+    long revision = applications.refresh(application);
+    long nowMs = world.nowMs();
+    List<ReadEvents.Standing> tasks =
+        request.withTasks() ? standings(application, nowMs) : List.of();
+    List<ReadEvents.Page> pages = new ArrayList<>(queues.size());
+    for (int i = 0; i < queues.size(); i++) {
+      QueueBounds bounds = world.side().log().bounds(queues.get(i));
+      pages.add(new ReadEvents.Page(bounds.min(), bounds.max(), events.get(i)));
+    }
+    return new ReadEvents.Answer(nowMs, servingSinceMs, revision, pages, tasks);
+  }
+
+  /** The bytes that it has read. */
+  private int read(
+      KnownApplication application,
+      ReadEvents.Cursor cursor,
+      QueueId queue,
+      ReadLimits limits,
+      List<ReadEvents.Event> into) {
+    boolean retries = MessageOrigin.isRetry(queue.topic());
+    int bytes = 0;
+    try (MessageBatch batch = world.side().log().read(queue, cursor.from(), limits)) {
+      for (Message message : batch.messages()) {
+        byte[] body = new byte[message.bodyLength()];
+        message.body().get(body);
+        String key =
+            cursor.handedOver() ? "" : message.property(PropertyNames.ORDERING_KEY).orElse("");
+        String route = retries ? Letters.routeOf(message) : "";
+        into.add(
+            new ReadEvents.Event(
+                message.bornTimeMs(),
+                message.storeTimeMs(),
+                message.systemFlag(),
+                key,
+                route,
+                body));
+        bytes += message.size();
+      }
+    }
+    if (!cursor.handedOver()) {
+      world.side().handedOut(application.name(), queue.topic(), into.size(), bytes);
+    }
+    return bytes;
+  }
+
+  private List<ReadEvents.Standing> standings(KnownApplication application, long nowMs) {
+    List<ReadEvents.Standing> all = new ArrayList<>();
+    for (TaskName name : application.assigned(Assignment::tasks)) {
+      TaskRow.Progress known =
+          application.task(name).orElseGet(() -> TaskRow.first(name, 0, nowMs)).progress();
+      if (name.isPartition()) {
+        all.add(
+            new ReadEvents.Standing(
+                name, new TaskRow.Progress(Map.of(), known.watermarks(), 0), 0));
+      } else {
+        all.add(
+            new ReadEvents.Standing(
+                name,
+                known,
+                world.side().log().bounds(new QueueId(name.topic(), name.number())).max()));
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,98 @@
+package io.escrowmq.broker.streams;
+
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.Assignment;
+import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * What a broker has in memory of one application. Its rows of tasks may be older than the store's:
+ * they tell how far a task is at least, and never decide about a commit. Thread-safe.
+ */
+final class KnownApplication {
+  /** Held while its own row is written, or tasks change their owner. May be held during I/O. */
+  final ReentrantLock changing = new ReentrantLock();
+
+  /** Why its last commit was refused; else empty. */
+  volatile String refusal = "";
+
+  /** True once a commit has misreported the size of a row: from then on all are looked up. */
+  volatile boolean distrusted;
+
+  private final Assignment assignment;
+  private final Map<TaskName, TaskRow> rows = new ConcurrentHashMap<>();
+  private final Map<QueueId, Long> shown = new ConcurrentHashMap<>();
+  private volatile ApplicationRow row;
+  private volatile long version;
+
+  KnownApplication(ApplicationRow row, long firstRevision) {
+    this.assignment = new Assignment(firstRevision);
+    this.row = row;
+    this.version = row.plan().version();
+  }
+
+  ApplicationRow row() {
+    return row;
+  }
+
+  String name() {
+    return row.name();
+  }
+
+  /** Of its plan. */
+  long version() {
+    return version;
+  }
+
+  void stored(ApplicationRow next) {
+    row = next;
+    version = next.plan().version();
+    assign(Assignment::touch);
+  }
+
+  void stored(TaskRow task) {
+    rows.merge(task.name(), task, (known, told) -> isBefore(told, known) ? known : told);
+  }
+
+  private static boolean isBefore(TaskRow one, TaskRow other) {
+    return one.epoch() < other.epoch()
+        || (one.epoch() == other.epoch() && one.commit() < other.commit());
+  }
+
+  Optional<TaskRow> task(TaskName name) {
+    return Optional.ofNullable(rows.get(name));
+  }
+
+  StateSize size() {
+    return rows.values().stream().map(TaskRow::size).reduce(StateSize.NONE, StateSize::plus);
+  }
+
+  /** Asks or changes who has which task; must not block. */
+  <T> T assigned(Function<Assignment, T> call) {
+    synchronized (assignment) {
+      return call.apply(assignment);
+    }
+  }
+
+  void assign(Consumer<Assignment> change) {
+    synchronized (assignment) {
+      change.accept(assignment);
+    }
+  }
+
+  /** Tells the consumer group how far a task is, for lag and retention. */
+  void show(QueueId queue, long position, OffsetTable offsets) {
+    if (position > shown.getOrDefault(queue, 0L)) {
+      offsets.commitSoon(name(), queue, shown.merge(queue, position, Math::max));
+    }
+  }
+}

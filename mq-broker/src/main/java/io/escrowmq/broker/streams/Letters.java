@@ -1,0 +1,102 @@
+package io.escrowmq.broker.streams;
+
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageBuilder;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.TaskName;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/** Dead letters of stream applications, and their way back. Stateless. */
+final class Letters {
+  /** Which step an event that was handed over belongs to, with its key and time. */
+  private static final String ROUTE = "EMQ_STREAM_ROUTE";
+
+  private static final String CAUSE = "EMQ_STREAM_CAUSE";
+  private static final int LONGEST_TEXT = 2_000;
+
+  private Letters() {}
+
+  /** Blocks. */
+  static Mutation append(
+      StreamEngine.World world,
+      ApplicationRow application,
+      Commit.Letter letter,
+      InetSocketAddress from) {
+    Message failed =
+        letter.route().isEmpty()
+            ? original(world, application, letter)
+            : handedOver(application, letter, from);
+    String text = MessageProperties.set(failed.propertiesText(), CAUSE, checked(letter.cause()));
+    if (failed.uniqueKey().isEmpty()) {
+      text = MessageProperties.set(text, MessageProperties.UNIQUE_KEY, world.ids().uniqueKey());
+    }
+    if (letter.route().isEmpty() && !MessageOrigin.isRetry(failed.topic())) {
+      text = MessageProperties.remove(text, ROUTE); // what a producer wrote there does not count
+    }
+    Message told =
+        failed.toBuilder()
+            .propertiesText(text)
+            .build()
+            .stamped(failed.queueOffset(), failed.position(), 0);
+    return world.side().redelivery().deadLetterOf(application.name(), told);
+  }
+
+  private static Message original(
+      StreamEngine.World world, ApplicationRow application, Commit.Letter letter) {
+    TaskName source = letter.source();
+    if (application.plan().inputs().contains(source.topic())) {
+      QueueId queue = new QueueId(source.topic(), source.number());
+      try (MessageBatch batch =
+          world.side().log().read(queue, letter.offset(), new ReadLimits(1, 1))) {
+        if (!batch.messages().isEmpty()) {
+          return batch.messages().getFirst().copy();
+        }
+      }
+    }
+    throw new StreamRefusal(
+        "message %s of %s cannot become a dead letter: it is gone"
+            .formatted(letter.offset(), source),
+        "The task is parked when it finds the gap.");
+  }
+
+  /** It counts as a message of the topic that caused it: rights depend on that. */
+  private static Message handedOver(
+      ApplicationRow application, Commit.Letter letter, InetSocketAddress from) {
+    List<String> inputs = application.plan().inputs();
+    String origin = letter.source().topic();
+    String topic =
+        inputs.contains(origin) && !MessageOrigin.isRetry(origin) ? origin : inputs.getFirst();
+    return new MessageBuilder()
+        .queue(new QueueId(topic, 0))
+        .bornHost(from)
+        .body(letter.body())
+        .propertiesText(MessageProperties.append("", ROUTE, checked(letter.route())))
+        .build();
+  }
+
+  /** Where a message of the retry topic goes. */
+  static String routeOf(Message message) {
+    return message.property(ROUTE).or(() -> MessageOrigin.of(message)).orElse("");
+  }
+
+  /** The text, if it stays one property. */
+  static String checked(String text) {
+    if (text.length() > LONGEST_TEXT
+        || text.indexOf('\u0001') >= 0
+        || text.indexOf('\u0002') >= 0) {
+      throw new StreamRefusal(
+          "a key or a cause has more than " + LONGEST_TEXT + " characters, or U+0001 or U+0002",
+          "Use a release of escrowmq-streams that fits the server.");
+    }
+    return text;
+  }
+}

@@ -1,0 +1,107 @@
+package io.escrowmq.broker.streams;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.StreamLimits;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One answer with rows of state. How large rows are is known only when they are read, so it begins
+ * with few and takes more at a time while they are small. Blocks.
+ */
+final class StateRead {
+  private static final int FEWEST_AT_ONCE = 32;
+  private static final int MOST_AT_ONCE = 512;
+
+  private final Tables tables;
+  private final byte[] prefix;
+  private final List<ReadState.Page> pages = new ArrayList<>();
+  private long bytes;
+  private int rows;
+
+  StateRead(Tables tables, String application) {
+    this.tables = tables;
+    this.prefix = StreamTables.prefix(application).toArray();
+  }
+
+  ReadState.Answer answer(List<ReadState.Range> ranges) {
+    if (ranges.size() > ReadState.MOST_RANGES
+        || ranges.stream()
+            .anyMatch(it ->
+                Math.max(it.prefix().length, it.after().length) > StreamLimits.ROW_KEY_BYTES)) {
+      throw new StreamRefusal(
+          "a request reads at most %s ranges, with keys of %s bytes"
+              .formatted(ReadState.MOST_RANGES, StreamLimits.ROW_KEY_BYTES),
+          "Ask for less.");
+    }
+    while (pages.size() < ranges.size() && !isFull()) {
+      List<ReadState.Range> rest = ranges.subList(pages.size(), ranges.size());
+      if (rest.getFirst().isOneRow()) {
+        singleRows(rest.stream().takeWhile(ReadState.Range::isOneRow).limit(atOnce()).toList());
+      } else {
+        range(rest.getFirst());
+      }
+    }
+    return new ReadState.Answer(pages);
+  }
+
+  private boolean isFull() {
+    return bytes >= ReadState.MOST_BYTES || rows >= ReadState.MOST_ANSWERED;
+  }
+
+  private int atOnce() {
+    int seen = rows + pages.size();
+    return bytes > 4_096L * seen
+        ? FEWEST_AT_ONCE
+        : Math.clamp(2L * seen, FEWEST_AT_ONCE, MOST_AT_ONCE);
+  }
+
+  private void singleRows(List<ReadState.Range> ranges) {
+    List<Bytes> keys =
+        ranges.stream().map(it -> StreamTables.stateKey(prefix, it.prefix())).toList();
+    Map<Bytes, TableRow> found = tables.getAll(StreamTables.STATE, keys);
+    for (int i = 0; i < keys.size() && !isFull(); i++) {
+      TableRow row = found.get(keys.get(i));
+      pages.add(new ReadState.Page(row == null ? List.of() : List.of(counted(row)), false));
+    }
+  }
+
+  private void range(ReadState.Range range) {
+    Bytes wanted = StreamTables.stateKey(prefix, range.prefix());
+    Optional<Bytes> after =
+        Optional.of(range.after())
+            .filter(it -> it.length > 0)
+            .map(it -> StreamTables.stateKey(prefix, it));
+    List<ReadState.Row> found = new ArrayList<>();
+    boolean more = true;
+    while (more && found.size() < range.most() && !isFull()) {
+      int limit = Math.min(atOnce(), range.most() - found.size());
+      List<TableRow> page = tables.scan(StreamTables.STATE, wanted, after, limit);
+      more = page.size() == limit;
+      for (TableRow row : page) {
+        if (isFull()) {
+          more = true;
+          break;
+        }
+        found.add(counted(row));
+        after = Optional.of(row.key());
+      }
+    }
+    pages.add(new ReadState.Page(found, more));
+  }
+
+  private ReadState.Row counted(TableRow row) {
+    byte[] key = row.key().toArray();
+    rows++;
+    bytes += key.length + row.value().size();
+    return new ReadState.Row(
+        Arrays.copyOfRange(key, prefix.length, key.length), row.value().toArray());
+  }
+}

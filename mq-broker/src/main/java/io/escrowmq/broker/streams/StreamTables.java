@@ -1,0 +1,102 @@
+package io.escrowmq.broker.streams;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.broker.runtime.LargeChange;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The tables of stream applications ({@code docs/formats/streams.md}). Blocks. */
+record StreamTables(Storage storage) {
+  static final String APPLICATIONS = "stream-applications";
+  static final String TASKS = "stream-tasks";
+  static final String STATE = WriteBatch.STATE_TABLE;
+
+  /**
+   * Rows of tasks as they were read.
+   *
+   * @param unchanged true only while all that were asked for stay so, the absent ones too
+   */
+  record TaskRows(Map<TaskName, TaskRow> rows, Map<TaskName, Mutation> unchanged) {
+    /** Writes a row, unless it has changed since it was read. */
+    List<Mutation> replacing(String application, TaskRow row) {
+      return List.of(
+          requireNonNull(unchanged.get(row.name())),
+          new Mutation.Put(TASKS, taskKey(application, row.name()), Bytes.wrap(row.bytes())));
+    }
+  }
+
+  List<ApplicationRow> applications() {
+    return TableScan.all(storage.tables(), APPLICATIONS).stream()
+        .map(row -> ApplicationRow.of(row.value().toArray()))
+        .toList();
+  }
+
+  static Mutation put(ApplicationRow row) {
+    return new Mutation.Put(APPLICATIONS, Bytes.utf8(row.name()), Bytes.wrap(row.bytes()));
+  }
+
+  /** Also those of topics that it no longer reads. */
+  List<TaskRow> tasks(String application) {
+    return TableScan.all(storage.tables(), TASKS, prefix(application)).stream()
+        .map(row -> TaskRow.of(row.value().toArray()))
+        .toList();
+  }
+
+  TaskRows tasks(String application, List<TaskName> names) {
+    List<Bytes> keys = names.stream().map(name -> taskKey(application, name)).toList();
+    Map<Bytes, TableRow> found = storage.tables().getAll(TASKS, keys);
+    TaskRows read = new TaskRows(new HashMap<>(), new HashMap<>());
+    for (int i = 0; i < keys.size(); i++) {
+      TableRow row = found.get(keys.get(i));
+      long version = row == null ? Mutation.Require.ABSENT : row.version();
+      read.unchanged().put(names.get(i), new Mutation.Require(TASKS, keys.get(i), version));
+      if (row != null) {
+        read.rows().put(names.get(i), TaskRow.of(row.value().toArray()));
+      }
+    }
+    return read;
+  }
+
+  /** Deletes all that an application has in a table, a page at a time. */
+  void empty(String table, String application) {
+    Optional<Bytes> after = Optional.empty();
+    while (true) {
+      List<TableRow> page = storage.tables().scan(table, prefix(application), after, 512);
+      if (page.isEmpty()) {
+        return;
+      }
+      LargeChange.write(
+          storage,
+          page.stream().<Mutation>map(row -> new Mutation.Delete(table, row.key())).toList());
+      after = Optional.of(page.getLast().key());
+    }
+  }
+
+  static Bytes prefix(String application) {
+    return Bytes.utf8(application + "/");
+  }
+
+  static Bytes taskKey(String application, TaskName task) {
+    return Bytes.utf8(application + "/" + task);
+  }
+
+  /** The key in the store of what an instance calls a key. */
+  static Bytes stateKey(byte[] prefix, byte[] key) {
+    byte[] whole = Arrays.copyOf(prefix, prefix.length + key.length);
+    System.arraycopy(key, 0, whole, prefix.length, key.length);
+    return Bytes.wrap(whole);
+  }
+}

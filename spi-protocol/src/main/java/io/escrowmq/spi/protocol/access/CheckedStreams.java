@@ -1,0 +1,83 @@
+package io.escrowmq.spi.protocol.access;
+
+import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.streams.StreamServices;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.Plan;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.Take;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Streams for one caller. State and events on their way are made of the inputs, so every call takes
+ * the right to consume all of them, as the application's group.
+ */
+record CheckedStreams(StreamServices streams, Access access) implements StreamServices {
+
+  @Override
+  public Open.Answer open(Open request) {
+    requireToRead(request.application());
+    request
+        .definition()
+        .map(Open.Definition::plan)
+        .ifPresent(plan -> {
+          require(plan.inputs(), Access.SUB);
+          require(plan.outputs(), Access.PUB);
+        });
+    return streams.open(request);
+  }
+
+  @Override
+  public Take.Answer take(Take request, ClientConnection from) {
+    requireToRead(request.application());
+    return streams.take(request, from);
+  }
+
+  /** Asked again afterwards: a user may lose the right while it waits. */
+  @Override
+  public ReadEvents.Answer events(ReadEvents request) {
+    requireToRead(request.application());
+    ReadEvents.Answer answer = streams.events(request);
+    requireToRead(request.application());
+    return answer;
+  }
+
+  @Override
+  public ReadState.Answer state(ReadState request) {
+    requireToRead(request.application());
+    return streams.state(request);
+  }
+
+  @Override
+  public Commit.Verdict commit(Commit request, ClientConnection from) {
+    requireToRead(request.application());
+    require(
+        request.outputs().stream()
+            .filter(it -> !it.handedOver())
+            .map(Commit.Output::name)
+            .distinct()
+            .toList(),
+        Access.PUB);
+    return streams.commit(request, from);
+  }
+
+  @Override
+  public Optional<Plan> plan(String application) {
+    requireToRead(application);
+    return streams.plan(application);
+  }
+
+  private void requireToRead(String application) {
+    access.requireGroup(application, Access.SUB);
+    streams.plan(application).ifPresent(plan -> require(plan.inputs(), Access.SUB));
+  }
+
+  private void require(List<String> topics, Set<Action> anyOf) {
+    topics.forEach(topic -> access.requireTopic(topic, anyOf));
+  }
+}

@@ -1,0 +1,105 @@
+package io.escrowmq.stream.coordinator;
+
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** When a commit is applied. Stateless. */
+public final class CommitRules {
+  private static final String USE_THE_LIBRARY =
+      "Use a release of escrowmq-streams that fits the server.";
+
+  private CommitRules() {}
+
+  /**
+   * Compares a commit with what is stored. The epoch keeps out an instance that was paused while
+   * its task moved; the commit number keeps a request that comes twice from counting twice.
+   *
+   * @param stored the rows of its tasks; the verdict holds only while they are unchanged
+   */
+  public static Commit.Verdict judge(Commit commit, Map<TaskName, TaskRow> stored) {
+    boolean follows = true;
+    boolean repeats = true;
+    for (Commit.Task task : commit.tasks()) {
+      TaskRow told = task.row();
+      TaskRow known = stored.get(told.name());
+      if (known == null || known.epoch() != told.epoch()) {
+        return Commit.Verdict.FENCED;
+      }
+      follows &= told.commit() == known.commit() + 1;
+      repeats &= told.commit() == known.commit();
+    }
+    if (follows) {
+      return Commit.Verdict.APPLIED;
+    }
+    return repeats ? Commit.Verdict.REPEATED : Commit.Verdict.FENCED;
+  }
+
+  /**
+   * Refuses what is too large, or none of the application's business.
+   *
+   * @throws StreamRefusal which says what
+   */
+  public static void check(Commit commit, ApplicationRow application) {
+    if (commit.tasks().isEmpty()
+        || commit.tasks().stream().map(it -> it.row().name()).distinct().count()
+            < commit.tasks().size()) {
+      throw new StreamRefusal("a commit names at least one task, and each once", USE_THE_LIBRARY);
+    }
+    within("a commit has %s messages and rows", commit.changes(), StreamLimits.COMMIT_CHANGES);
+    long bytes = 0;
+    for (Commit.Task task : commit.tasks()) {
+      bytes += checked(task);
+    }
+    Set<String> outputs = Set.copyOf(application.plan().outputs());
+    Set<String> steps = Set.copyOf(application.plan().handOvers());
+    for (Commit.Output output : commit.outputs()) {
+      boolean known =
+          output.handedOver()
+              ? steps.contains(output.name()) && isPartition(output.queue(), application)
+              : outputs.contains(output.name());
+      if (!known) {
+        throw new StreamRefusal(
+            "the topology of %s that started last does not send to %s"
+                .formatted(application.name(), output.name()),
+            "Stop the instances that have another topology.");
+      }
+      bytes += output.body().length + output.key().length();
+    }
+    bytes += commit.letters().stream().mapToLong(it -> it.body().length).sum();
+    within("a commit has %s bytes", bytes, StreamLimits.COMMIT_BYTES);
+  }
+
+  private static boolean isPartition(int number, ApplicationRow application) {
+    return number >= 0 && number < application.layout().partitions();
+  }
+
+  /** The bytes of its changes. */
+  private static long checked(Commit.Task task) {
+    TaskName name = task.row().name();
+    within("the row of a task has %s bytes", task.row().bytes().length, TaskRow.MOST_BYTES);
+    long bytes = 0;
+    Set<ByteBuffer> keys = new HashSet<>(2 * task.changes().size());
+    for (Commit.Change change : task.changes()) {
+      byte[] key = change.key();
+      boolean own =
+          name.isPartition() && key.length > 0 && Byte.toUnsignedInt(key[0]) == name.number();
+      if (!own || !keys.add(ByteBuffer.wrap(key))) {
+        throw new StreamRefusal(
+            "task " + name + " changes state that is not its own, or a row twice", USE_THE_LIBRARY);
+      }
+      within("a key of state has %s bytes", key.length, StreamLimits.ROW_KEY_BYTES);
+      within("a row of state has %s bytes", change.value().length, StreamLimits.VALUE_BYTES);
+      bytes += key.length + change.value().length;
+    }
+    return bytes;
+  }
+
+  private static void within(String what, long size, long limit) {
+    if (size > limit) {
+      throw new StreamRefusal(
+          what.formatted(size) + ", and the limit is " + limit, USE_THE_LIBRARY);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.escrowmq.stream.coordinator;
+
+import java.util.Optional;
+
+/**
+ * Asks for the layout of an application.
+ *
+ * @param definition what is to be stored, unless another layout is; empty only looks
+ */
+public record Open(String application, Optional<Definition> definition) {
+  /** What an instance runs, and where. */
+  public record Definition(Layout layout, Plan plan) {}
+
+  /**
+   * What the broker has then.
+   *
+   * @param broker its own name, whichever of its names was asked
+   * @param mostBodyBytes of a message
+   */
+  public record Answer(String broker, Optional<Layout> layout, int mostBodyBytes) {
+    public byte[] bytes() {
+      return new ByteWriter(64)
+          .text(broker)
+          .optional(layout, Layout::write)
+          .number(mostBodyBytes)
+          .toArray();
+    }
+
+    public static Answer read(ByteReader in) {
+      return new Answer(in.text(), in.optional(Layout::read), in.count());
+    }
+  }
+
+  public byte[] bytes() {
+    return new ByteWriter(1024)
+        .text(application)
+        .optional(
+            definition,
+            (it, out) -> {
+              it.layout().write(out);
+              it.plan().write(out);
+            })
+        .toArray();
+  }
+
+  public static Open read(ByteReader in) {
+    return new Open(in.text(), in.optional(it -> new Definition(Layout.read(it), Plan.read(it))));
+  }
+}

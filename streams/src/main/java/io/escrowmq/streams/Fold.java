@@ -1,0 +1,154 @@
+package io.escrowmq.streams;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.stream.coordinator.ByteReader;
+import io.escrowmq.stream.coordinator.ByteWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes one result of many events. What it has so far is bytes, which are stored as they are
+ * ({@code docs/formats/streams.md}).
+ *
+ * @param kind brokers compare it with what is stored, so it must never change
+ * @param merge of parts in the order of their times; null if parts cannot be merged
+ */
+record Fold<V, R>(
+    String kind,
+    Adder<V> adder,
+    @Nullable Function<List<byte[]>, byte[]> merge,
+    Function<byte[], R> result,
+    Format<R> format) {
+
+  /** Adds an event to what there is, if anything. */
+  interface Adder<V> {
+    byte[] add(byte @Nullable [] sofar, V value, long timeMs);
+  }
+
+  private static <V, R> Fold<V, R> merging(
+      String kind,
+      Function<V, byte[]> one,
+      BinaryOperator<byte[]> two,
+      Function<byte[], R> result,
+      Format<R> format) {
+    return new Fold<>(
+        kind,
+        (sofar, value, timeMs) ->
+            sofar == null ? one.apply(value) : two.apply(sofar, one.apply(value)),
+        parts -> parts.stream().reduce(two).orElseThrow(),
+        result,
+        format);
+  }
+
+  static <V> Fold<V, Long> sum(String kind, ToLongFunction<V> number) {
+    return merging(
+        kind,
+        value -> bytes(number.applyAsLong(value)),
+        (one, other) -> bytes(Math.addExact(number(one), number(other))),
+        Fold::number,
+        Formats.LONGS);
+  }
+
+  private static byte[] bytes(long number) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+  }
+
+  private static long number(byte[] bytes) {
+    return ByteBuffer.wrap(bytes).getLong();
+  }
+
+  static <V> Fold<V, Double> average(ToDoubleFunction<V> number) {
+    return merging(
+        "average",
+        value -> bytes(1, number.applyAsDouble(value)),
+        (one, other) -> bytes(number(one) + number(other), total(one) + total(other)),
+        it -> total(it) / (double) number(it),
+        Formats.DOUBLES);
+  }
+
+  private static byte[] bytes(long count, double total) {
+    if (!Double.isFinite(total)) {
+      throw new IllegalArgumentException("an average cannot take " + total);
+    }
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(count).putDouble(total).array();
+  }
+
+  private static double total(byte[] bytes) {
+    return ByteBuffer.wrap(bytes).getDouble(Long.BYTES);
+  }
+
+  static <V> Fold<V, V> reduce(String kind, BinaryOperator<V> combine, Format<V> values) {
+    Function<byte[], V> read = bytes -> Formats.decoded(values, bytes);
+    BinaryOperator<V> checked =
+        (one, other) -> Formats.present(combine.apply(one, other), "the result of " + kind);
+    return new Fold<>(
+        kind,
+        (sofar, value, timeMs) ->
+            values.encode(sofar == null ? value : checked.apply(read.apply(sofar), value)),
+        parts -> values.encode(parts.stream().map(read).reduce(checked).orElseThrow()),
+        read,
+        values);
+  }
+
+  static <V, A> Fold<V, A> aggregate(A first, BiFunction<A, V, A> add, Format<A> values) {
+    // Each key begins with a copy: a function may change what it gets.
+    byte[] nothing = values.encode(first);
+    Function<byte[], A> read = bytes -> Formats.decoded(values, bytes);
+    Adder<V> adder =
+        (sofar, value, timeMs) ->
+            values.encode(
+                Formats.present(
+                    add.apply(read.apply(sofar == null ? nothing : sofar), value),
+                    "the result of aggregate"));
+    return new Fold<>("aggregate", adder, null, read, values);
+  }
+
+  /** The same for windows that grow together: if parts cannot be merged, it keeps the events. */
+  Fold<V, R> mergeable(Format<V> events) {
+    if (merge != null) {
+      return this;
+    }
+    return new Fold<>(
+        kind,
+        (sofar, value, timeMs) ->
+            new ByteWriter(64)
+                .raw(sofar == null ? new byte[0] : sofar)
+                .number(timeMs)
+                .bytes(events.encode(value))
+                .toArray(),
+        parts -> {
+          ByteWriter all = new ByteWriter(256);
+          parts.forEach(all::raw);
+          return all.toArray();
+        },
+        kept -> ofKept(kept, events),
+        format);
+  }
+
+  private R ofKept(byte[] kept, Format<V> events) {
+    List<Map.Entry<Long, byte[]>> all = new ArrayList<>();
+    for (ByteReader in = new ByteReader(kept); in.hasMore(); ) {
+      all.add(Map.entry(in.number(), in.bytes()));
+    }
+    all.sort(Map.Entry.comparingByKey());
+    byte[] sofar = null;
+    for (Map.Entry<Long, byte[]> event : all) {
+      sofar = adder.add(sofar, Formats.decoded(events, event.getValue()), event.getKey());
+    }
+    return result.apply(requireNonNull(sofar));
+  }
+
+  byte[] merged(Collection<byte[]> parts) {
+    return requireNonNull(merge).apply(List.copyOf(parts));
+  }
+}

@@ -1,0 +1,17 @@
+package io.escrowmq.streams;
+
+import io.escrowmq.streams.runtime.Instance;
+import org.jspecify.annotations.Nullable;
+
+/** A topology cannot run, or its state cannot be read. The message says what to do. */
+public final class StreamsException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  StreamsException(String message, @Nullable Throwable cause) {
+    super(message, cause);
+  }
+
+  static StreamsException of(RuntimeException failure) {
+    return new StreamsException(Instance.describe(failure), failure);
+  }
+}

@@ -1,0 +1,241 @@
+package io.escrowmq.streams;
+
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.runtime.Instance;
+import io.escrowmq.streams.runtime.MemoryBroker;
+import io.escrowmq.streams.runtime.Program;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs a topology in a test: the real tasks, on four queues of each topic and four partitions, with
+ * a broker in memory and a clock that stands still. Each call returns when all is done that follows
+ * from it. Not thread-safe.
+ *
+ * <p>As on a server, a watermark waits for every queue that has not been silent for 30 s: {@link
+ * #advance} the clock to close windows. A call that parks a task throws {@link StreamsException}.
+ */
+public final class TestStreams implements Streams {
+  private static final int FOUR = 4;
+
+  /** A lane with nothing to do for so many steps has nothing to do. */
+  private static final int CALM_STEPS = 12;
+
+  private final Graph graph;
+  private final Program program;
+  private final Builder settings;
+  private final MemoryBroker broker;
+  private Instance instance;
+  private Instant now;
+  private int turn;
+  private int lives;
+  private boolean gathering;
+
+  private TestStreams(Graph graph, Instant start, OnPoison poison) {
+    this.graph = graph;
+    this.program = graph.compile(poison);
+    this.settings = Streams.connect("test:1").onPoison(poison);
+    this.now = start;
+    this.broker = new MemoryBroker("test", () -> now);
+    program.sources().keySet().forEach(topic -> broker.createTopic(topic, FOUR));
+    this.instance = newInstance();
+    settle();
+  }
+
+  /** With the clock at the beginning of 2026, UTC. */
+  public static TestStreams of(Topology topology) {
+    return of(topology, Instant.parse("2026-01-01T00:00:00Z"));
+  }
+
+  /** With the clock at this time. Events move the watermark only as far as the clock. */
+  public static TestStreams of(Topology topology, Instant start) {
+    return of(topology, start, OnPoison.STOP);
+  }
+
+  public static TestStreams of(Topology topology, Instant start, OnPoison poison) {
+    return new TestStreams((Graph) topology, start, poison);
+  }
+
+  private Instance newInstance() {
+    Instance next =
+        new Instance(
+            program,
+            settings.settings("test-" + ++lives, FOUR, () -> now),
+            () -> List.of(broker),
+            () -> now.toEpochMilli());
+    next.meet();
+    return next;
+  }
+
+  public Instant now() {
+    return now;
+  }
+
+  /** Sends a value in the topic's format, to its queues in turns. */
+  public void send(String topic, Object value) {
+    sendBytes(topic, turn++, "", encode(topic, value));
+  }
+
+  /** The same with an ordering key, which a table needs and which chooses the queue. */
+  public void send(String topic, String orderingKey, Object value) {
+    sendBytes(topic, orderingKey.hashCode(), orderingKey, encode(topic, value));
+  }
+
+  /** Sends the empty message that deletes a key from a table. */
+  public void delete(String topic, String orderingKey) {
+    sendBytes(topic, orderingKey.hashCode(), orderingKey, new byte[0]);
+  }
+
+  /**
+   * Sends anything.
+   *
+   * @param queue 0 to 3
+   * @param orderingKey empty for none
+   */
+  public void sendBytes(String topic, int queue, String orderingKey, byte[] body) {
+    reading(topic);
+    broker.append(topic, queue, orderingKey, now.toEpochMilli(), body.clone());
+    settle();
+  }
+
+  @SuppressWarnings("unchecked") // a value of another type fails in the format
+  private byte[] encode(String topic, Object value) {
+    return ((Format<Object>) reading(topic).values()).encode(value);
+  }
+
+  private Graph.Reading reading(String topic) {
+    return graph
+        .reading(topic)
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the topology reads " + program.sources().keySet() + ", not " + topic));
+  }
+
+  /** Has all that is done here reach the tasks at once, as it does under load. */
+  public void together(Runnable sends) {
+    gathering = true;
+    try {
+      sends.run();
+    } finally {
+      gathering = false;
+    }
+    settle();
+  }
+
+  /** Lets time pass. */
+  public void advance(Duration time) {
+    if (time.isNegative()) {
+      throw new IllegalArgumentException("time cannot pass by " + time);
+    }
+    now = now.plus(time);
+    settle();
+  }
+
+  /**
+   * Ends the instance without a word, and starts another one that has nothing in memory. That one
+   * loses its first commit too, so functions are called again for the same events.
+   */
+  public void crash() {
+    broker.lose("test-" + lives);
+    broker.refuseNextCommit();
+    instance = newInstance();
+    settle();
+  }
+
+  /** Lets parked tasks go on, as {@code ./mq streams resume} does. */
+  public void resume(boolean skip) {
+    broker.resume(skip);
+    settle();
+  }
+
+  private void settle() {
+    if (gathering) {
+      return;
+    }
+    List<TaskRow> parked = broker.tasks().stream().filter(it -> it.stop().isPresent()).toList();
+    Instance.Worker worker = instance.workers().get(0);
+    for (int calm = 0; calm < CALM_STEPS; calm++) {
+      calm = worker.step() ? -1 : calm;
+    }
+    Optional<String> trouble =
+        trouble()
+            .or(() ->
+                instance.tasks().stream()
+                    .filter(it ->
+                        parked.stream().noneMatch(before -> before.name().equals(it.row().name())))
+                    .map(Task::of)
+                    .flatMap(it ->
+                        it.stop().map(why -> "task " + it.name() + " is parked: " + why).stream())
+                    .findFirst());
+    if (trouble.isPresent()) {
+      throw new StreamsException(trouble.get(), null);
+    }
+  }
+
+  /** All values that were sent to a topic, in their order, without the empty messages. */
+  public <V> List<V> read(String topic, Format<V> values) {
+    return results(topic, values).stream().flatMap(it -> it.value().stream()).toList();
+  }
+
+  /**
+   * A message that was sent.
+   *
+   * @param key its ordering key; empty if it has none
+   * @param value empty if it deletes its key
+   */
+  public record Result<V>(String key, Optional<V> value, Instant time) {}
+
+  /** All messages that were sent to a topic, in their order. */
+  public <V> List<Result<V>> results(String topic, Format<V> values) {
+    if (!program.plan().outputs().contains(topic)) {
+      throw new IllegalArgumentException(
+          "the topology sends to " + program.plan().outputs() + ", not to " + topic);
+    }
+    return broker.results(topic).stream()
+        .map(it ->
+            new Result<>(
+                it.key(),
+                Optional.of(it.body()).filter(body -> body.length > 0).map(values::decode),
+                Instant.ofEpochMilli(it.timeMs())))
+        .toList();
+  }
+
+  /** Why each dead letter became one, in their order. */
+  public List<String> deadLetters() {
+    return broker.letters().stream().map(Commit.Letter::cause).toList();
+  }
+
+  @Override
+  public <K, V> Optional<V> get(Table<K, V> table, K key) {
+    return own(table).get(instance, key);
+  }
+
+  @Override
+  public <K, V> Map<K, V> scan(Table<K, V> table, int limit) {
+    return own(table).scan(instance, limit);
+  }
+
+  private <K, V> TableNode<K, V> own(Table<K, V> table) {
+    TableNode<K, V> own = (TableNode<K, V>) table;
+    graph.requireOwn(own.graph());
+    return own;
+  }
+
+  @Override
+  public List<Task> tasks() {
+    return instance.tasks().stream().map(Task::of).toList();
+  }
+
+  @Override
+  public Optional<String> trouble() {
+    return instance.trouble();
+  }
+
+  /** It has no threads, so it need not be closed. */
+  @Override
+  public void close() {}
+}

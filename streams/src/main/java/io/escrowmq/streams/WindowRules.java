@@ -1,0 +1,105 @@
+package io.escrowmq.streams;
+
+import io.escrowmq.streams.runtime.Slot;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Windows in numbers.
+ *
+ * @param sizeMs for sessions, the gap
+ */
+record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long graceMs)
+    implements Windows {
+  static final long USUAL_GRACE_MS = 10_000;
+
+  private static final int MOST_OVERLAPPING = 500;
+  private static final Duration LONGEST = Duration.ofDays(3_653);
+
+  enum Kind {
+    HOPPING,
+    DAYS,
+    TRAILING,
+    SESSION
+  }
+
+  static WindowRules of(Kind kind, Duration size) {
+    return new WindowRules(
+        kind, millis("the length of a window", size, 1), 0, ZoneOffset.UTC, USUAL_GRACE_MS);
+  }
+
+  static WindowRules hopping(Duration size, Duration advance) {
+    long sizeMs = millis("the length of a window", size, 1);
+    long advanceMs = millis("the advance of windows", advance, 1);
+    if (advanceMs > sizeMs || sizeMs > MOST_OVERLAPPING * advanceMs) {
+      throw new IllegalArgumentException(
+          "windows of %s cannot advance by %s: each event has to be in 1 to %s of them"
+              .formatted(size, advance, MOST_OVERLAPPING));
+    }
+    return new WindowRules(Kind.HOPPING, sizeMs, advanceMs, ZoneOffset.UTC, USUAL_GRACE_MS);
+  }
+
+  static WindowRules days(ZoneId zone) {
+    return new WindowRules(Kind.DAYS, 0, 0, zone, USUAL_GRACE_MS);
+  }
+
+  static long millis(String what, Duration time, long leastMs) {
+    if (time.isNegative()
+        || time.compareTo(LONGEST) > 0
+        || time.toMillis() < leastMs
+        || !Duration.ofMillis(time.toMillis()).equals(time)) {
+      throw new IllegalArgumentException(
+          "%s is whole milliseconds, from %s ms to ten years, not %s"
+              .formatted(what, leastMs, time));
+    }
+    return time.toMillis();
+  }
+
+  @Override
+  public Windows grace(Duration lateness) {
+    return new WindowRules(kind, sizeMs, advanceMs, zone, millis("the grace", lateness, 0));
+  }
+
+  /**
+   * Those of a time, unless events themselves make them: each as its end and its start, in order.
+   */
+  List<Slot> around(long timeMs) {
+    if (kind == Kind.DAYS) {
+      LocalDate day = LocalDate.ofInstant(Instant.ofEpochMilli(timeMs), zone);
+      return List.of(new Slot(0, startOf(day.plusDays(1)), startOf(day)));
+    }
+    List<Slot> windows = new ArrayList<>(1);
+    for (long start = (Math.floorDiv(timeMs - sizeMs, advanceMs) + 1) * advanceMs;
+        start <= timeMs;
+        start += advanceMs) {
+      windows.add(new Slot(0, start + sizeMs, start));
+    }
+    return windows;
+  }
+
+  private long startOf(LocalDate day) {
+    return day.atStartOfDay(zone).toInstant().toEpochMilli();
+  }
+
+  /** Brokers compare it with what is stored, so its words must never change. */
+  @Override
+  public String toString() {
+    Duration size = Duration.ofMillis(sizeMs);
+    String windows =
+        switch (kind) {
+          case HOPPING ->
+              "windows of "
+                  + size
+                  + (advanceMs == sizeMs ? "" : " every " + Duration.ofMillis(advanceMs));
+          case DAYS -> "days in " + zone;
+          case TRAILING -> "trailing windows of " + size;
+          case SESSION -> "sessions with gaps of " + size;
+        };
+    return windows + ", grace " + Duration.ofMillis(graceMs);
+  }
+}

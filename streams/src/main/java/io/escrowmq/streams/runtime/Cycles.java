@@ -1,0 +1,230 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.Commit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Makes the cycles of a lane out of what its tasks have at hand. For one thread. */
+final class Cycles {
+  /** How often partitions tell watermarks for which other lanes wait, while events come. */
+  private static final long TELL_MS = 1_000;
+
+  /** The same while only the clock moves them: each time is a write. */
+  private static final long TELL_IDLE_MS = 10_000;
+
+  private final Lane.World world;
+  private final Routing routing;
+  private final Poisons poisons;
+  private final Memory memory;
+  private final Pace pace = new Pace();
+  private Share share = new Share(List.of(), List.of(), List.of(), List.of(), false);
+  private long number;
+  private long toldMs;
+  private long workedMs = Long.MIN_VALUE / 2;
+  private boolean holding;
+
+  /**
+   * The tasks of the lane.
+   *
+   * @param sources the inputs of those that read topics
+   * @param queues the inputs of the partitions
+   * @param tellsTime true if partitions wait for the watermarks of partitions
+   */
+  private record Share(
+      List<Task> tasks,
+      List<Task> partitions,
+      List<Input> sources,
+      List<Input> queues,
+      boolean tellsTime) {}
+
+  Cycles(Lane.World world) {
+    this.world = world;
+    this.routing = new Routing(world.program(), world.layout().partitions());
+    this.poisons = new Poisons(world.settings(), world.program().application());
+    this.memory =
+        new Memory(world.stored(), () -> world.settings().memoryBytes() / world.brokers().size());
+  }
+
+  void serve(Collection<Task> tasks) {
+    List<Task> partitions = tasks.stream().filter(it -> it.name().isPartition()).toList();
+    List<Task> sources = tasks.stream().filter(it -> !it.name().isPartition()).toList();
+
+    share =
+        new Share(
+            List.copyOf(tasks),
+            partitions,
+            inputsOf(sources),
+            inputsOf(partitions),
+            world.program().passesTimeOn());
+    routing.serve(tasks);
+    memory.wantNothing();
+  }
+
+  private static List<Input> inputsOf(List<Task> tasks) {
+    return tasks.stream().flatMap(it -> it.inputs.values().stream()).flatMap(List::stream).toList();
+  }
+
+  /** Of the last one. */
+  long number() {
+    return number;
+  }
+
+  /** True if the last cycle kept sources waiting. */
+  boolean isHolding() {
+    return holding;
+  }
+
+  /** True if waiting would not make the next cycle larger. */
+  boolean isFull() {
+    int events = 0;
+    for (Input input : share.sources()) {
+      events += input.source.task().isParked() ? 0 : input.available();
+    }
+    for (Input input : share.queues()) {
+      events += input.source.task().isParked() ? 0 : input.available();
+    }
+    return events >= pace.events();
+  }
+
+  /** Stores whose next timers have to be read. */
+  List<StorePart> lackingTimers() {
+    List<StorePart> parts = new ArrayList<>(0);
+    for (Program.Step step : world.program().steps()) {
+      if (step instanceof Program.Timed timed) {
+        share.partitions().stream()
+            .map(it -> it.part(timed.store()))
+            .filter(it -> it.timers.needsPage())
+            .forEach(parts::add);
+      }
+    }
+    return parts;
+  }
+
+  Memory memory() {
+    return memory;
+  }
+
+  /** The next commit; memory is as it will be afterwards. Empty if there is nothing to do. */
+  Optional<Commit> next(News home, long committedCycle) {
+    while (true) {
+      memory.shrink(share.partitions(), committedCycle);
+      Cycle cycle = new Cycle(++number, pace.isSingle(), home.nowMs(), world, routing);
+      share.tasks().forEach(Task::beginCycle);
+      try {
+        return run(cycle, home);
+      } catch (Cycle.Again again) {
+        undo(cycle);
+        if (again.step.isEmpty()) {
+          pace.overflowed();
+        } else {
+          routing.detour(again.step);
+        }
+      }
+    }
+  }
+
+  private void undo(Cycle cycle) {
+    cycle.state.undoCycle();
+    memory.wantNothing();
+    share.tasks().forEach(Task::undoCycle);
+    Stream.concat(share.sources().stream(), share.queues().stream()).forEach(Input::undoCycle);
+  }
+
+  private Optional<Commit> run(Cycle cycle, News home) {
+    long beganMs = world.steadyMs().getAsLong();
+    allow();
+    SourceRun sources = new SourceRun(world, cycle, routing, poisons);
+    share.sources().forEach(sources::run);
+    PartitionRun partitions =
+        new PartitionRun(world, cycle, routing, poisons, memory, share.partitions());
+    int timers = 0;
+    for (Program.Step step :
+        share.partitions().isEmpty() ? List.<Program.Step>of() : world.program().steps()) {
+      if (step instanceof Program.HandOver handOver) {
+        partitions.run(handOver, new Watermarks(share.tasks(), world.program(), routing, home));
+      } else if (step instanceof Program.Timed timed) {
+        timers += partitions.run(timed, (pace.events() + 1) / 2 - timers);
+      }
+    }
+    int taken = timers + finish(cycle, share.sources()) + finish(cycle, share.queues());
+    long nowMs = world.steadyMs().getAsLong();
+    pace.done(taken, cycle.fill(), nowMs - beganMs);
+    tellTime(taken > 0, nowMs);
+    return cycle.seal(share.tasks());
+  }
+
+  /** What is on its way goes first, so that queues do not grow. */
+  private void allow() {
+    holding = routing.plan(!pace.isSingle());
+    share.sources().forEach(it -> it.allowed = 0);
+    share.queues().forEach(it -> it.allowed = 0);
+    int forSources = pace.events() / 4;
+    int left = forSources + Pace.allow(share.queues(), pace.events() - forSources, number);
+    List<Input> sources =
+        holding ? share.sources().stream().filter(this::isOfTable).toList() : share.sources();
+    Pace.allow(sources, left, number);
+  }
+
+  private boolean isOfTable(Input input) {
+    Program.Source source = world.program().sources().get(input.source.name());
+    return source != null && source.isTable();
+  }
+
+  /** Tells how many events were taken. */
+  private int finish(Cycle cycle, List<Input> inputs) {
+    int taken = 0;
+    for (Input input : inputs) {
+      taken += input.taken;
+      input.dropTaken();
+      if (input.bounds.gap
+          && input.peek(0) == null
+          && !input.source.task().isParked()
+          && cycle.fill() < 0.9) {
+        gap(input);
+        cycle.changed(input.source.task());
+      }
+    }
+    return taken;
+  }
+
+  /** Offsets have no gaps: messages are missing, and results would be wrong without them. */
+  private void gap(Input input) {
+    Task task = input.source.task();
+    String origin = "offset " + input.position() + " of " + input.source;
+    if (task.now.skip.equals(origin)) {
+      task.now.skip = "";
+      input.skipGap();
+      return;
+    }
+    String why =
+        "the queue begins at offset %s and ends before %s: messages were deleted before they were read, or the store is an older one"
+            .formatted(input.bounds.first, input.bounds.end);
+    poisons.park(
+        task, origin, new Cycle.Failure(input.source.name(), new NoSuchElementException(why)));
+  }
+
+  private void tellTime(boolean worked, long nowMs) {
+    workedMs = worked ? nowMs : workedMs;
+    if (share.tellsTime()
+        && nowMs - toldMs >= (nowMs - workedMs < TELL_IDLE_MS ? TELL_MS : TELL_IDLE_MS)
+        && isWaitedFor()) {
+      toldMs = nowMs;
+      share.partitions().stream()
+          .filter(Task::hasAdvanced)
+          .forEach(task -> task.now.changed = true);
+    }
+  }
+
+  /** True unless all events between partitions go in memory. */
+  private boolean isWaitedFor() {
+    return world.program().handOvers().stream()
+        .anyMatch(step ->
+            IntStream.range(0, world.layout().partitions())
+                .anyMatch(it -> !routing.isDirect(step.name(), it)));
+  }
+}

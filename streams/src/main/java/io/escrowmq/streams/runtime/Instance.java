@@ -1,0 +1,284 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One instance of an application, without threads: who has it drives its lanes. Thread-safe. */
+public final class Instance {
+  private final Program program;
+  private final Settings settings;
+  private final Supplier<List<StreamRequests>> doors;
+  private final LongSupplier steadyMs;
+  private final Map<String, StreamRequests> brokers = new ConcurrentSkipListMap<>();
+  private final List<Worker> workers = new CopyOnWriteArrayList<>();
+  private volatile @Nullable Layout layout;
+
+  /**
+   * A task as it was last committed.
+   *
+   * @param lag events that wait for it, as far as it has heard
+   * @param commitTime of its lane's last commit
+   */
+  public record TaskStatus(String broker, TaskRow row, long lag, Duration commitTime) {}
+
+  /** A lane, for the one thread that drives it. */
+  public static final class Worker {
+    private final Semaphore news = new Semaphore(0);
+    private final Lane lane;
+
+    private Worker(Function<Runnable, Lane.World> world) {
+      lane = new Lane(world.apply(news::release));
+    }
+
+    public String broker() {
+      return lane.world().home();
+    }
+
+    /** Does what can be done now; false if it has to wait. May block. */
+    public boolean step() {
+      news.drainPermits();
+      return lane.step();
+    }
+
+    /** Until an answer has come, or a moment has passed. */
+    public void await() throws InterruptedException {
+      boolean unused = news.tryAcquire(Feed.LONGEST_WAIT_MS / 2, TimeUnit.MILLISECONDS);
+    }
+
+    /** For any thread. */
+    public void wake() {
+      news.release();
+    }
+
+    /** Renews the lease. For any thread; does not block. A failure shows in the lane's requests. */
+    public void stay() {
+      lane.world().take(Take.Wish.STAY, List.of());
+    }
+
+    /** Waits for its last commit, and gives the tasks back. */
+    public void leave() {
+      lane.leave();
+    }
+  }
+
+  /** {@code doors} gives one for each name of a broker, as of now; it may block. */
+  public Instance(
+      Program program,
+      Settings settings,
+      Supplier<List<StreamRequests>> doors,
+      LongSupplier steadyMs) {
+    this.program = program;
+    this.settings = settings;
+    this.doors = doors;
+    this.steadyMs = steadyMs;
+  }
+
+  /**
+   * Makes the application known to the brokers that this instance has not met; blocks.
+   *
+   * @return the new lanes
+   */
+  public synchronized List<Worker> meet() {
+    Map<String, Door> met = new TreeMap<>();
+    for (StreamRequests door : doors.get()) {
+      if (!brokers.containsValue(door)) {
+        Open.Answer answer =
+            Answers.await(door.open(new Open(program.application(), Optional.empty())));
+        met.putIfAbsent(answer.broker(), new Door(door, answer));
+      }
+    }
+    met.keySet().removeAll(brokers.keySet());
+    Layout known = layout;
+    Layout agreed = known != null ? known : agree(met);
+    if (known != null) {
+      define(met, agreed);
+    }
+    met.forEach((name, door) -> brokers.put(name, door.requests()));
+    layout = agreed;
+    List<Worker> added = new ArrayList<>();
+    met.forEach((name, door) ->
+        added.add(
+            new Worker(wake ->
+                new Lane.World(
+                    program,
+                    settings,
+                    agreed,
+                    name,
+                    brokers,
+                    door.answer().mostBodyBytes(),
+                    steadyMs,
+                    wake))));
+    workers.addAll(added);
+    return added;
+  }
+
+  private record Door(StreamRequests requests, Open.Answer answer) {}
+
+  /** The first broker decides between instances that start together. */
+  private Layout agree(Map<String, Door> met) {
+    if (met.isEmpty()) {
+      throw new IllegalStateException("no name server knows a broker yet");
+    }
+    Layout found =
+        met.values().stream()
+            .flatMap(it -> it.answer().layout().stream())
+            .max(Comparator.comparing(Layout::complete))
+            .orElseGet(() -> define(met.values().iterator().next(), proposal(met.keySet())));
+    for (String home : found.homes()) {
+      Door door = met.get(home);
+      if (door == null) {
+        throw new IllegalStateException(
+            "no name server knows broker "
+                + home
+                + ", which has state of "
+                + program.application());
+      }
+      // Asked again: another instance may have completed it since this one looked there.
+      if (found.complete()
+          && Answers.await(door.requests().open(new Open(program.application(), Optional.empty())))
+              .layout()
+              .isEmpty()) {
+        throw lost(home);
+      }
+    }
+    if (!found.complete()) {
+      define(met, found);
+    }
+    define(met, found.completed());
+    return found.completed();
+  }
+
+  private Layout proposal(Set<String> homes) {
+    String id = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
+    return new Layout(id, List.copyOf(homes), settings.partitions(), false);
+  }
+
+  private void define(Map<String, Door> met, Layout wanted) {
+    met.forEach((name, door) -> {
+      if (!define(door, wanted).id().equals(wanted.id())) {
+        throw lost(name);
+      }
+    });
+  }
+
+  private Layout define(Door door, Layout wanted) {
+    Open request =
+        new Open(program.application(), Optional.of(new Open.Definition(wanted, program.plan())));
+    return Answers.await(door.requests().open(request)).layout().orElseThrow();
+  }
+
+  private StreamRefusal lost(String broker) {
+    return new StreamRefusal(
+        "broker %s does not have the state of application %s that the others expect there"
+            .formatted(broker, program.application()),
+        "Restore its store; or begin anew on all brokers: ./mq streams reset "
+            + program.application());
+  }
+
+  /** True if asking again would change nothing. */
+  public static boolean isRefusal(RuntimeException failure) {
+    return Answers.isRefusal(failure);
+  }
+
+  /** With the remedy. */
+  public static String describe(RuntimeException failure) {
+    return Answers.describe(failure);
+  }
+
+  public List<Worker> workers() {
+    return workers;
+  }
+
+  public List<TaskStatus> tasks() {
+    return workers.stream().flatMap(it -> it.lane.status().stream()).toList();
+  }
+
+  /** Why a lane does not get on. */
+  public Optional<String> trouble() {
+    return workers.stream().map(it -> it.lane.trouble()).filter(it -> !it.isEmpty()).findFirst();
+  }
+
+  /** What is committed of a key; blocks. */
+  public KeyState read(Store store, Key key) {
+    int partition = key.partition(layout().partitions());
+    StoredState stored = stored(partition);
+    ReadState.Range range = store.range(partition, key);
+    KeyState state = new KeyState(store, key);
+    stored
+        .whole(range, stored.some(List.of(range)).get(0))
+        .forEach(row -> state.set(store.slotOf(row.key()), row.value()));
+    return state;
+  }
+
+  /** Shows what is committed of each key, while more is wanted; blocks. */
+  public void scan(Store store, int rowsAtOnce, Predicate<KeyState> wantsMore) {
+    boolean more = true;
+    for (int partition = 0; more && partition < layout().partitions(); partition++) {
+      ReadState.Range range =
+          new ReadState.Range(
+              store.prefix(partition), new byte[0], Math.min(rowsAtOnce, ReadState.MOST_ROWS));
+      more = scan(store, stored(partition), range, wantsMore);
+    }
+  }
+
+  private static boolean scan(
+      Store store, StoredState stored, ReadState.Range range, Predicate<KeyState> wantsMore) {
+    KeyState state = null;
+    ReadState.Page page = stored.some(List.of(range)).get(0);
+    while (true) {
+      for (ReadState.Row row : page.rows()) {
+        Key key = store.keyOf(row.key());
+        if (state != null && !state.key.equals(key) && !wantsMore.test(state)) {
+          return false;
+        }
+        state = state != null && state.key.equals(key) ? state : new KeyState(store, key);
+        state.set(store.slotOf(row.key()), row.value());
+      }
+      if (!page.more()) {
+        return state == null || wantsMore.test(state);
+      }
+      page = stored.behind(range, page.rows().get(page.rows().size() - 1));
+    }
+  }
+
+  private Layout layout() {
+    Layout known = layout;
+    if (known == null) {
+      throw new IllegalStateException("this instance has not reached all brokers yet");
+    }
+    return known;
+  }
+
+  private StoredState stored(int partition) {
+    return new StoredState(
+        requireNonNull(brokers.get(layout().homeOf(partition))),
+        program.application(),
+        layout().id());
+  }
+}

@@ -1,0 +1,325 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.light.ClientException;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.StreamRefusal;
+import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The tasks that an instance has on one broker. It works on the next cycle while the last one is
+ * being committed. Whenever a commit does not plainly succeed, it forgets all and takes its tasks
+ * anew: the broker knows how they stand. For one thread.
+ */
+final class Lane {
+  private static final Logger log = LoggerFactory.getLogger(Lane.class);
+  private static final long PAUSE_MS = 200;
+  private static final long PAUSE_IF_REFUSED_MS = 2_000;
+
+  private final World world;
+  private final Cycles cycles;
+  private final Map<TaskName, Task> tasks = new ConcurrentSkipListMap<>();
+
+  /** That of the lane's own broker first. */
+  private final Map<String, Feed> feeds = new LinkedHashMap<>();
+
+  private final Sent sent = new Sent();
+
+  /** The broker's revision for which the tasks are right; empty if they have to be taken. */
+  private OptionalLong revision = OptionalLong.empty();
+
+  private long pausedUntilMs;
+  private long troubledMs;
+  private int idleSteps;
+  private volatile String trouble = "";
+
+  /**
+   * What a lane works with.
+   *
+   * @param home its broker
+   * @param brokers all, by name; more may come
+   * @param steadyMs a clock that nobody sets
+   * @param wake tells the lane's thread that an answer is there
+   */
+  record World(
+      Program program,
+      Settings settings,
+      Layout layout,
+      String home,
+      Map<String, StreamRequests> brokers,
+      int mostBodyBytes,
+      LongSupplier steadyMs,
+      Runnable wake) {
+    StreamRequests broker(String name) {
+      return requireNonNull(brokers.get(name));
+    }
+
+    StoredState stored() {
+      return new StoredState(broker(home), program.application(), layout.id());
+    }
+
+    <T> CompletableFuture<T> waking(CompletionStage<T> answer) {
+      CompletableFuture<T> future = answer.toCompletableFuture();
+      Future<?> unused = future.whenComplete((value, failure) -> wake.run());
+      return future;
+    }
+
+    CompletionStage<Take.Answer> take(Take.Wish wish, List<Take.Held> held) {
+      int leaseMs = (int) settings.lease().toMillis();
+      return broker(home)
+          .take(
+              new Take(
+                  program.application(),
+                  layout.id(),
+                  program.plan().version(),
+                  settings.member(),
+                  wish,
+                  leaseMs,
+                  held));
+    }
+  }
+
+  /** The commit that is on its way, and the last one that arrived. */
+  private static final class Sent {
+    private @Nullable CompletableFuture<Commit.Verdict> verdict;
+    private List<Commit.Task> tasks = List.of();
+    private long cycle;
+    private long atMs;
+    private long committedCycle;
+    private volatile long tookMs;
+  }
+
+  Lane(World world) {
+    this.world = world;
+    this.cycles = new Cycles(world);
+    feeds.put(world.home(), new Feed(world, world.home()));
+  }
+
+  World world() {
+    return world;
+  }
+
+  /** For any thread. */
+  List<Instance.TaskStatus> status() {
+    return tasks.values().stream()
+        .map(it -> it.status(world.home(), Duration.ofMillis(sent.tookMs)))
+        .toList();
+  }
+
+  /** Why it does not get on; else empty. For any thread. */
+  String trouble() {
+    return trouble;
+  }
+
+  /** Does what can be done now; false if it has to wait for an answer or for time. May block. */
+  boolean step() {
+    if (world.steadyMs().getAsLong() < pausedUntilMs) {
+      return false;
+    }
+    try {
+      boolean worked = work();
+      idleSteps = worked ? 0 : Math.min(idleSteps + 1, Feed.LONGEST_WAIT_MS);
+      // Without work there is no commit to show that all is well again.
+      if (world.steadyMs().getAsLong() - troubledMs > 2 * PAUSE_IF_REFUSED_MS) {
+        recovered();
+      }
+      return worked;
+    } catch (RuntimeException e) {
+      // The top of the lane: whatever went wrong, the broker has all that counts.
+      forget();
+      pausedUntilMs =
+          world.steadyMs().getAsLong() + (Answers.isRefusal(e) ? PAUSE_IF_REFUSED_MS : PAUSE_MS);
+      complain(
+          Answers.describe(e),
+          e instanceof ClientException || e instanceof StreamRefusal ? null : e);
+      return false;
+    }
+  }
+
+  private boolean work() {
+    if (sent.verdict != null && sent.verdict.isDone()) {
+      settle();
+    }
+    collect();
+    if (revision.isEmpty()
+        || revision.getAsLong() != home().revision()
+        || feeds.size() < world.brokers().size()) {
+      settle();
+      take();
+    }
+    ask();
+    News news = home().newest();
+    if (news == null || (sent.verdict != null && !cycles.isFull())) {
+      return false;
+    }
+    return cycle(news);
+  }
+
+  private boolean cycle(News news) {
+    List<StorePart> lacking = cycles.lackingTimers();
+    if (!lacking.isEmpty()) {
+      if (!settle()) {
+        return true;
+      }
+      cycles.memory().loadTimers(lacking);
+    }
+    Optional<Commit> commit = cycles.next(news, sent.committedCycle);
+    ask();
+    if (commit.isPresent() || cycles.isHolding()) {
+      if (settle()) {
+        commit.ifPresent(this::send);
+      }
+    }
+    if (sent.verdict == null) {
+      sent.committedCycle = cycles.number();
+    }
+    return commit.isPresent();
+  }
+
+  private Feed home() {
+    return requireNonNull(feeds.get(world.home()));
+  }
+
+  private void collect() {
+    for (Feed feed : feeds.values()) {
+      if (!feed.collect()) {
+        complain(feed.trouble(), null);
+        // Perhaps the broker has started anew, or another topology has.
+        revision = OptionalLong.empty();
+      }
+    }
+  }
+
+  private void ask() {
+    feeds.values().forEach(feed -> feed.ask(Math.max(0, idleSteps - 2), sent.committedCycle));
+  }
+
+  private void send(Commit commit) {
+    sent.tasks = commit.tasks();
+    sent.cycle = cycles.number();
+    sent.atMs = world.steadyMs().getAsLong();
+    sent.verdict = world.waking(world.broker(world.home()).commit(commit));
+  }
+
+  /** Waits for the commit that is on its way; false if all was forgotten. */
+  private boolean settle() {
+    CompletableFuture<Commit.Verdict> verdict = sent.verdict;
+    if (verdict == null) {
+      return true;
+    }
+    sent.verdict = null;
+    if (Answers.await(verdict) == Commit.Verdict.FENCED) {
+      log.info(
+          "{} has lost tasks on {} to another instance, and asks for its share",
+          world.program().application(),
+          world.home());
+      forget();
+      return false;
+    }
+    sent.committedCycle = sent.cycle;
+    sent.tookMs = world.steadyMs().getAsLong() - sent.atMs;
+    sent.tasks.forEach(it -> requireNonNull(tasks.get(it.row().name())).committed(it.row()));
+    recovered();
+    return true;
+  }
+
+  private void take() {
+    if (feeds.size() < world.brokers().size()) {
+      world
+          .brokers()
+          .keySet()
+          .forEach(name -> feeds.computeIfAbsent(name, it -> new Feed(world, it)));
+      forget();
+    }
+    Take.Answer answer =
+        Answers.await(
+            world.take(Take.Wish.SHARE, tasks.values().stream().map(Task::held).toList()));
+    if (answer.replaced()) {
+      throw new StreamRefusal(
+          "an instance with another topology has started since, and has taken over",
+          "Stop this instance; or start it again, to have its topology run.");
+    }
+    Map<TaskName, Task> before = new HashMap<>(tasks);
+    tasks
+        .keySet()
+        .retainAll(answer.tasks().stream().map(TaskRow::name).collect(Collectors.toSet()));
+    for (TaskRow row : answer.tasks()) {
+      tasks.compute(
+          row.name(),
+          (name, known) ->
+              known != null && known.held().equals(Take.Held.of(row))
+                  ? known
+                  : new Task(row, world.program(), List.copyOf(feeds.keySet())));
+    }
+    if (!before.equals(tasks)) {
+      serve();
+      log.info("{} has {} tasks on {}", world.program().application(), tasks.size(), world.home());
+    }
+    revision = OptionalLong.of(answer.revision());
+    home().revised(answer.revision());
+  }
+
+  private void serve() {
+    feeds.values().forEach(feed -> feed.serve(tasks.values()));
+    cycles.serve(tasks.values());
+  }
+
+  private void forget() {
+    sent.verdict = null;
+    sent.committedCycle = cycles.number();
+    tasks.clear();
+    revision = OptionalLong.empty();
+    serve();
+  }
+
+  private void complain(String why, @Nullable Throwable cause) {
+    if (trouble.isEmpty()) {
+      log.warn(
+          "{} is held up on {}, and tries again: {}",
+          world.program().application(),
+          world.home(),
+          why,
+          cause);
+    }
+    trouble = why;
+    troubledMs = world.steadyMs().getAsLong();
+  }
+
+  private void recovered() {
+    if (!trouble.isEmpty() && feeds.values().stream().allMatch(it -> it.trouble().isEmpty())) {
+      log.info("{} goes on, on {}", world.program().application(), world.home());
+      trouble = "";
+    }
+  }
+
+  /** Waits for its last commit, and gives the tasks back. */
+  void leave() {
+    try {
+      settle();
+    } finally {
+      tasks.clear();
+      Answers.await(world.take(Take.Wish.LEAVE, List.of()));
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.ReadState;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Brings the state of keys into a lane's memory, and keeps that within its limit. For one thread.
+ */
+final class Memory {
+  private final StoredState stored;
+  private final LongSupplier limitBytes;
+  private final Set<Wanted> wanted = new LinkedHashSet<>();
+
+  private record Wanted(StorePart part, Key key) {}
+
+  Memory(StoredState stored, LongSupplier limitBytes) {
+    this.stored = stored;
+    this.limitBytes = limitBytes;
+  }
+
+  void want(StorePart part, Key key) {
+    if (part.lacks(key)) {
+      wanted.add(new Wanted(part, key));
+    }
+  }
+
+  /**
+   * Reads what is wanted; blocks. No commit that is on its way can have changed it, because such
+   * keys stay in memory.
+   *
+   * @param mayGiveUp true if the cycle can be done with fewer events, should memory not suffice
+   */
+  void load(boolean mayGiveUp) {
+    if (wanted.isEmpty()) {
+      return;
+    }
+    List<Wanted> all = List.copyOf(wanted);
+    wanted.clear();
+    List<ReadState.Range> ranges =
+        all.stream().map(it -> it.part().store.range(it.part().partition(), it.key())).toList();
+    long bytes = 0;
+    int next = 0;
+    while (next < all.size()) {
+      if (mayGiveUp && bytes > Math.max(limitBytes.getAsLong(), ReadState.MOST_BYTES)) {
+        throw new Cycle.Again("");
+      }
+      for (ReadState.Page page : stored.some(ranges.subList(next, ranges.size()))) {
+        bytes +=
+            all.get(next)
+                .part()
+                .add(all.get(next).key(), stored.whole(ranges.get(next), page))
+                .sizeBytes();
+        next++;
+      }
+    }
+  }
+
+  /** A cycle was given up. */
+  void wantNothing() {
+    wanted.clear();
+  }
+
+  /** Reads the next timers of these; only while nothing is uncommitted. Blocks. */
+  void loadTimers(List<StorePart> parts) {
+    List<ReadState.Page> pages =
+        stored.pages(
+            parts.stream().map(it -> it.timers.nextPage(it.store, it.partition())).toList());
+    for (int i = 0; i < parts.size(); i++) {
+      parts.get(i).timers.add(parts.get(i).store, pages.get(i));
+    }
+  }
+
+  /** Between two cycles. */
+  void shrink(List<Task> partitions, long committedCycle) {
+    long usedBytes = 0;
+    for (Task task : partitions) {
+      for (StorePart part : task.stores.values()) {
+        usedBytes += part.sizeBytes();
+      }
+    }
+    long limit = limitBytes.getAsLong();
+    if (usedBytes > limit) {
+      double kept = 0.9 * (double) limit / (double) usedBytes;
+      for (Task task : partitions) {
+        task.stores
+            .values()
+            .forEach(
+                part -> part.shrinkTo((long) ((double) part.sizeBytes() * kept), committedCycle));
+      }
+    }
+  }
+}

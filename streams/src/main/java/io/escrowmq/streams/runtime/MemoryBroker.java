@@ -1,0 +1,274 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.Assignment;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.CommitRules;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A broker for one application in a test: the same rules, with everything in memory and each answer
+ * at once. Not thread-safe.
+ */
+public final class MemoryBroker implements StreamRequests {
+  private static final int MOST_BODY_BYTES = 4 << 20;
+
+  private final String name;
+  private final InstantSource clock;
+  private final long servingSinceMs;
+  private final Map<String, List<Queue>> topics = new HashMap<>();
+  private final NavigableMap<byte[], byte[]> state = new TreeMap<>(Arrays::compareUnsigned);
+  private final Map<TaskName, TaskRow> tasks = new TreeMap<>();
+  private final Assignment assignment = new Assignment(1);
+  private final List<Commit.Letter> letters = new ArrayList<>();
+  private final Map<String, List<Commit.Output>> results = new HashMap<>();
+  private Optional<ApplicationRow> application = Optional.empty();
+  private boolean refusesCommit;
+
+  private static final class Queue {
+    private final List<ReadEvents.Event> events = new ArrayList<>();
+    private int first;
+  }
+
+  public MemoryBroker(String name, InstantSource clock) {
+    this.name = name;
+    this.clock = clock;
+    this.servingSinceMs = clock.millis();
+  }
+
+  public void createTopic(String topic, int queues) {
+    topics.computeIfAbsent(topic, it -> Stream.generate(Queue::new).limit(queues).toList());
+  }
+
+  /** {@code queue} is any number, which is the same for the same queue. */
+  public void append(String topic, int queue, String key, long bornMs, byte[] body) {
+    queue(topic, queue).events.add(new ReadEvents.Event(bornMs, clock.millis(), 0, key, "", body));
+  }
+
+  private Queue queue(String topic, int number) {
+    List<Queue> queues = requireNonNull(topics.get(topic), topic);
+    return queues.get(Math.abs(number % queues.size()));
+  }
+
+  /** As the retention does. */
+  public void deleteMessages(String topic) {
+    requireNonNull(topics.get(topic), topic).forEach(it -> it.first = it.events.size());
+  }
+
+  /** All that was sent to a topic, in its order. */
+  public List<Commit.Output> results(String topic) {
+    return results.getOrDefault(topic, List.of());
+  }
+
+  public List<Commit.Letter> letters() {
+    return letters;
+  }
+
+  public Collection<TaskRow> tasks() {
+    return tasks.values();
+  }
+
+  /** As it is counted from the rows themselves. */
+  public StateSize size() {
+    return new StateSize(
+        state.size(),
+        state.entrySet().stream().mapToLong(it -> it.getKey().length + it.getValue().length).sum());
+  }
+
+  /** As when a member's connection closes. */
+  public void lose(String member) {
+    assignment.leave(member);
+  }
+
+  /** As if its task had moved meanwhile. */
+  public void refuseNextCommit() {
+    refusesCommit = true;
+  }
+
+  public void resume(boolean skip) {
+    tasks.replaceAll((task, row) -> row.stop().isPresent() ? row.resumed(skip) : row);
+    assignment.touch();
+  }
+
+  private static <T> CompletionStage<T> answer(Supplier<T> call) {
+    return CompletableFuture.supplyAsync(call, Runnable::run);
+  }
+
+  @Override
+  public CompletionStage<Open.Answer> open(Open request) {
+    return answer(() -> {
+      request
+          .definition()
+          .ifPresent(it -> {
+            ApplicationRow row = ApplicationRow.opened(request.application(), application, it);
+            application = Optional.of(row);
+            row.plan()
+                .handOvers()
+                .forEach(step -> createTopic(row.handOverTopic(step), row.layout().partitions()));
+            assignment.touch();
+          });
+      return new Open.Answer(name, application.map(ApplicationRow::layout), MOST_BODY_BYTES);
+    });
+  }
+
+  private void refresh() {
+    assignment.update(
+        application
+            .orElseThrow()
+            .tasks(name, topic -> topics.getOrDefault(topic, List.of()).size()),
+        clock.millis());
+  }
+
+  @Override
+  public CompletionStage<Take.Answer> take(Take request) {
+    return answer(() -> {
+      boolean replaced = request.version() != application.orElseThrow().plan().version();
+      List<TaskRow> rows = new ArrayList<>();
+      refresh();
+      if (replaced || request.wish() == Take.Wish.LEAVE) {
+        lose(request.member());
+      } else if (request.wish() == Take.Wish.SHARE) {
+        for (TaskName task : assignment.share(request.member(), Long.MAX_VALUE, () -> true)) {
+          TaskRow row = rowOf(task);
+          rows.add(request.held().contains(Take.Held.of(row)) ? row : row.takenOver());
+          tasks.put(task, rows.get(rows.size() - 1));
+        }
+      }
+      return new Take.Answer(assignment.revision(), replaced, rows);
+    });
+  }
+
+  private TaskRow rowOf(TaskName task) {
+    TaskRow row = tasks.get(task);
+    return row != null
+        ? row
+        : TaskRow.first(
+            task,
+            task.isPartition() ? 0 : queue(task.topic(), task.number()).first,
+            clock.millis());
+  }
+
+  @Override
+  public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
+    return answer(() -> {
+      refresh();
+      List<ReadEvents.Standing> standings = new ArrayList<>();
+      for (TaskName task : assignment.tasks()) {
+        long end = task.isPartition() ? 0 : queue(task.topic(), task.number()).events.size();
+        standings.add(new ReadEvents.Standing(task, rowOf(task).progress(), end));
+      }
+      return new ReadEvents.Answer(
+          clock.millis(),
+          servingSinceMs,
+          assignment.revision(),
+          request.cursors().stream().map(this::page).toList(),
+          standings);
+    });
+  }
+
+  private ReadEvents.Page page(ReadEvents.Cursor cursor) {
+    Queue queue =
+        queue(
+            cursor.handedOver()
+                ? application.orElseThrow().handOverTopic(cursor.name())
+                : cursor.name(),
+            cursor.queue());
+    int end = queue.events.size();
+    int from = (int) cursor.from();
+    boolean there = from >= queue.first && from < end;
+    return new ReadEvents.Page(
+        queue.first,
+        end,
+        there
+            ? List.copyOf(queue.events.subList(from, Math.min(end, from + cursor.mostEvents())))
+            : List.of());
+  }
+
+  @Override
+  public CompletionStage<ReadState.Answer> state(ReadState request) {
+    return answer(() -> new ReadState.Answer(request.ranges().stream().map(this::page).toList()));
+  }
+
+  private ReadState.Page page(ReadState.Range range) {
+    byte[] prefix = range.prefix();
+    boolean begins = range.after().length == 0;
+    List<ReadState.Row> rows = new ArrayList<>();
+    for (Map.Entry<byte[], byte[]> row :
+        state.tailMap(begins ? prefix : range.after(), begins).entrySet()) {
+      int differs = Arrays.mismatch(row.getKey(), prefix);
+      if (differs >= 0 && (range.isOneRow() || differs < prefix.length)) {
+        break;
+      }
+      if (!range.isOneRow() && rows.size() == range.most()) {
+        return new ReadState.Page(rows, true);
+      }
+      rows.add(new ReadState.Row(row.getKey(), row.getValue()));
+    }
+    return new ReadState.Page(rows, false);
+  }
+
+  @Override
+  public CompletionStage<Commit.Verdict> commit(Commit request) {
+    return answer(() -> {
+      CommitRules.check(request, application.orElseThrow());
+      Commit.Verdict verdict =
+          refusesCommit ? Commit.Verdict.FENCED : CommitRules.judge(request, tasks);
+      refusesCommit = false;
+      if (verdict == Commit.Verdict.APPLIED) {
+        request.tasks().forEach(this::apply);
+        request.outputs().forEach(this::store);
+        letters.addAll(request.letters());
+      }
+      return verdict;
+    });
+  }
+
+  private void apply(Commit.Task task) {
+    tasks.put(
+        task.row().name(),
+        task.row().withSize(rowOf(task.row().name()).size().plus(task.growth())));
+    for (Commit.Change change : task.changes()) {
+      if (change.deletes()) {
+        state.remove(change.key());
+      } else {
+        state.put(change.key(), change.value());
+      }
+    }
+  }
+
+  private void store(Commit.Output output) {
+    String topic =
+        output.handedOver()
+            ? application.orElseThrow().handOverTopic(output.name())
+            : output.name();
+    if (!output.handedOver()) {
+      results.computeIfAbsent(topic, it -> new ArrayList<>()).add(output);
+    }
+    if (topics.containsKey(topic)) {
+      append(topic, output.queue(), output.key(), output.timeMs(), output.body());
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.stream.coordinator.Commit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of a cycle. Those of the current event stay apart until it is done. For one thread.
+ */
+final class Outputs {
+  private final int mostBodyBytes;
+  private final List<Entry> kept = new ArrayList<>();
+  private final Map<Latest, Entry> latest = new HashMap<>();
+  private final List<Entry> ofEvent = new ArrayList<>();
+  private final List<Commit.Letter> letters = new ArrayList<>();
+  private long bytes;
+  private long eventBytes;
+
+  /** A row of a table in a topic. */
+  record Latest(String topic, Store table, Key key, Object window) {}
+
+  /** Either a whole message, or the newest value of a row. */
+  private static final class Entry {
+    private final Commit.@Nullable Output whole;
+    private final @Nullable Latest row;
+    private long timeMs;
+    private byte[] body;
+
+    private Entry(Commit.@Nullable Output whole, @Nullable Latest row, long timeMs, byte[] body) {
+      this.whole = whole;
+      this.row = row;
+      this.timeMs = timeMs;
+      this.body = body;
+    }
+
+    /** With room for the ordering key. */
+    private int sizeBytes() {
+      return body.length
+          + (whole != null ? whole.key().length() : requireNonNull(row).key().bytes().length + 64);
+    }
+
+    private Commit.Output output() {
+      if (row == null) {
+        return requireNonNull(whole);
+      }
+      return new Commit.Output(
+          row.topic(), false, row.key().queue(), row.key().text() + row.window(), timeMs, body);
+    }
+  }
+
+  Outputs(int mostBodyBytes) {
+    this.mostBodyBytes = mostBodyBytes;
+  }
+
+  void add(Commit.Output output) {
+    if (output.key().length() > Key.MOST_BYTES) {
+      throw new IllegalArgumentException(
+          "an ordering key has more than " + Key.MOST_BYTES + " characters");
+    }
+    add(new Entry(output, null, output.timeMs(), output.body()));
+  }
+
+  void addLatest(Latest row, long timeMs, byte[] body) {
+    add(new Entry(null, row, timeMs, body));
+  }
+
+  private void add(Entry entry) {
+    if (entry.body.length > mostBodyBytes) {
+      throw new IllegalArgumentException(
+          "a message would have %s bytes, and the broker takes %s"
+              .formatted(entry.body.length, mostBodyBytes));
+    }
+    ofEvent.add(entry);
+    eventBytes += entry.sizeBytes();
+  }
+
+  /** {@code sizeBytes} is that of the message that the broker makes of it. */
+  void add(Commit.Letter letter, int sizeBytes) {
+    letters.add(letter);
+    bytes += sizeBytes;
+  }
+
+  int count() {
+    return kept.size() + letters.size();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  int eventCount() {
+    return ofEvent.size();
+  }
+
+  long eventBytes() {
+    return eventBytes;
+  }
+
+  void keepEvent() {
+    for (int i = 0; i < ofEvent.size(); i++) {
+      Entry entry = ofEvent.get(i);
+      Entry earlier = entry.row == null ? null : latest.putIfAbsent(entry.row, entry);
+      if (earlier == null) {
+        kept.add(entry);
+        bytes += entry.sizeBytes();
+      } else {
+        bytes += entry.body.length - earlier.body.length;
+        earlier.body = entry.body;
+        earlier.timeMs = entry.timeMs;
+      }
+    }
+    undoEvent();
+  }
+
+  void undoEvent() {
+    ofEvent.clear();
+    eventBytes = 0;
+  }
+
+  List<Commit.Output> messages() {
+    return kept.stream().map(Entry::output).toList();
+  }
+
+  List<Commit.Letter> letters() {
+    return letters;
+  }
+}

@@ -1,0 +1,69 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Request;
+import io.escrowmq.stream.coordinator.ByteReader;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.stream.coordinator.Take;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** A broker, by way of the light client, which repeats a request whose answer is missing. */
+public record RemoteBroker(Wire wire, String name) implements StreamRequests {
+  /** A large commit on a busy database takes its time, and to repeat it would add to that. */
+  private static final long COMMIT_LIMIT_MS = 10_000;
+
+  /** One for each name that a name server knows; blocks. */
+  public static List<StreamRequests> all(Wire wire) {
+    return wire.brokers(Codes.TRANSACTION_TOPIC).stream()
+        .<StreamRequests>map(name -> new RemoteBroker(wire, name))
+        .toList();
+  }
+
+  @Override
+  public CompletionStage<Open.Answer> open(Open request) {
+    return ask(
+        new Request(OPEN_STREAMS).withBody(request.bytes()),
+        "opening " + request.application(),
+        Open.Answer::read);
+  }
+
+  @Override
+  public CompletionStage<Take.Answer> take(Take request) {
+    return ask(
+        new Request(TAKE_TASKS).withBody(request.bytes()), "taking tasks", Take.Answer::read);
+  }
+
+  @Override
+  public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
+    return ask(
+        new Request(READ_EVENTS).withBody(request.bytes()),
+        "reading events",
+        ReadEvents.Answer::read);
+  }
+
+  @Override
+  public CompletionStage<ReadState.Answer> state(ReadState request) {
+    return ask(
+        new Request(READ_STATE).withBody(request.bytes()), "reading state", ReadState.Answer::read);
+  }
+
+  @Override
+  public CompletionStage<Commit.Verdict> commit(Commit request) {
+    return ask(
+        new Request(COMMIT_TASKS).withBody(request.bytes()).within(COMMIT_LIMIT_MS),
+        "committing",
+        Commit.Verdict::read);
+  }
+
+  private <T> CompletionStage<T> ask(Request request, String what, Function<ByteReader, T> answer) {
+    return wire.askRepeatable(name, request, what)
+        .thenApply(frame -> answer.apply(new ByteReader(frame.body())));
+  }
+}

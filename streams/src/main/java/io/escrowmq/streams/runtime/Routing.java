@@ -1,0 +1,103 @@
+package io.escrowmq.streams.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which way an event takes to its partition. It goes in memory if this lane has the partition and
+ * nothing that it sent before is still in the queue; else through the queue. For one thread.
+ */
+final class Routing {
+  /**
+   * For so many rounds sources wait until the queues are read, so that memory can be used again.
+   */
+  private static final int MOST_HELD = 8;
+
+  /** If that was in vain, or memory turned out to be the wrong way: so many until the next try. */
+  private static final int DETOUR = 64;
+
+  private final Map<String, Program.HandOver> steps = new HashMap<>();
+  private final Map<String, boolean[]> direct = new HashMap<>();
+  private final Map<String, Long> detourUntil = new HashMap<>();
+  private final @Nullable Task[] partitions;
+  private long round;
+  private long holdFrom;
+  private int held;
+
+  Routing(Program program, int partitionCount) {
+    partitions = new Task[partitionCount];
+    for (Program.HandOver step : program.handOvers()) {
+      steps.put(step.name(), step);
+      direct.put(step.name(), new boolean[partitionCount]);
+    }
+  }
+
+  void serve(Collection<Task> tasks) {
+    Arrays.fill(partitions, null);
+    tasks.stream()
+        .filter(it -> it.name().isPartition())
+        .forEach(it -> partitions[it.name().number()] = it);
+  }
+
+  Program.HandOver step(String name) {
+    Program.HandOver step = steps.get(name);
+    if (step == null) {
+      throw new IllegalArgumentException("the topology has no step " + name);
+    }
+    return step;
+  }
+
+  Task owner(Key key) {
+    return requireNonNull(partitions[key.partition(partitions.length)]);
+  }
+
+  /** The queue on this broker, if this lane reads it. */
+  Optional<Input> ownInput(String step, int partition) {
+    return Optional.ofNullable(partitions[partition]).map(task -> task.inputsOf(step).get(0));
+  }
+
+  boolean isDirect(String step, int partition) {
+    return requireNonNull(direct.get(step))[partition];
+  }
+
+  void detour(String step) {
+    detourUntil.put(step, round + DETOUR);
+  }
+
+  /**
+   * Decides for a cycle.
+   *
+   * @return true if sources are to wait
+   */
+  boolean plan(boolean useMemory) {
+    round++;
+    boolean behind = false;
+    for (Map.Entry<String, boolean[]> step : direct.entrySet()) {
+      boolean wanted = useMemory && detourUntil.getOrDefault(step.getKey(), 0L) <= round;
+      behind |= plan(step.getKey(), step.getValue(), wanted);
+    }
+    held = behind && round >= holdFrom ? held + 1 : 0;
+    if (held > MOST_HELD) {
+      holdFrom = round + DETOUR;
+      held = 0;
+    }
+    return held > 0;
+  }
+
+  private boolean plan(String step, boolean[] ways, boolean wanted) {
+    boolean behind = false;
+    for (int i = 0; i < ways.length; i++) {
+      Task task = partitions[i];
+      boolean possible = wanted && task != null && !task.isParked();
+      ways[i] = possible && requireNonNull(task).inputsOf(step).get(0).hasCaughtUp();
+      behind |= possible && !ways[i];
+    }
+    return behind;
+  }
+}

@@ -1,0 +1,132 @@
+package io.escrowmq.streams.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.stream.coordinator.ReadState;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State under a name, and the keys of its rows ({@code docs/formats/streams.md}). It has one value
+ * for each key; or many, in slots, and then each key has a timer for what is due first.
+ */
+public final class Store {
+  /** When nothing is due. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  private static final byte VALUE = '=';
+  private static final byte SLOT = ':';
+  private static final byte TIMER = '@';
+
+  private final String name;
+  private final byte[] nameBytes;
+  private final @Nullable ToLongFunction<KeyState> due;
+
+  private Store(String name, @Nullable ToLongFunction<KeyState> due) {
+    this.name = name;
+    this.nameBytes = name.getBytes(UTF_8);
+    this.due = due;
+  }
+
+  public static Store ofValues(String name) {
+    return new Store(name, null);
+  }
+
+  /**
+   * One with slots.
+   *
+   * @param due the watermark at which something is to be done about a key. Timers are stored by it,
+   *     so it must never change for a store
+   */
+  public static Store ofSlots(String name, ToLongFunction<KeyState> due) {
+    return new Store(name, due);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  boolean hasSlots() {
+    return due != null;
+  }
+
+  long due(KeyState state) {
+    return due == null ? NEVER : due.applyAsLong(state);
+  }
+
+  /** All values of a partition. */
+  byte[] prefix(int partition) {
+    return begin(partition, hasSlots() ? SLOT : VALUE, 0).array();
+  }
+
+  /** All values of a key. */
+  ReadState.Range range(int partition, Key key) {
+    return hasSlots()
+        ? new ReadState.Range(slots(partition, key, 0).array(), new byte[0], ReadState.MOST_ROWS)
+        : ReadState.Range.only(row(partition, key, Slot.ONLY));
+  }
+
+  byte[] row(int partition, Key key, Slot slot) {
+    if (!hasSlots()) {
+      return begin(partition, VALUE, key.bytes().length).put(key.bytes()).array();
+    }
+    return slots(partition, key, Slot.BYTES)
+        .put((byte) slot.group())
+        .putLong(sortable(slot.first()))
+        .putLong(sortable(slot.second()))
+        .array();
+  }
+
+  Key keyOf(byte[] row) {
+    int from = nameBytes.length + 2 + (hasSlots() ? Short.BYTES : 0);
+    return new Key(Arrays.copyOfRange(row, from, row.length - (hasSlots() ? Slot.BYTES : 0)));
+  }
+
+  Slot slotOf(byte[] row) {
+    if (!hasSlots()) {
+      return Slot.ONLY;
+    }
+    ByteBuffer in = ByteBuffer.wrap(row, row.length - Slot.BYTES, Slot.BYTES);
+    return new Slot(in.get(), sortable(in.getLong()), sortable(in.getLong()));
+  }
+
+  byte[] timerPrefix(int partition) {
+    return begin(partition, TIMER, 0).array();
+  }
+
+  byte[] timerRow(int partition, Timers.Timer timer) {
+    byte[] key = timer.key().bytes();
+    return begin(partition, TIMER, Long.BYTES + key.length)
+        .putLong(sortable(timer.dueMs()))
+        .put(key)
+        .array();
+  }
+
+  Timers.Timer timerOf(byte[] row) {
+    int at = nameBytes.length + 2;
+    return new Timers.Timer(
+        sortable(ByteBuffer.wrap(row).getLong(at)),
+        new Key(Arrays.copyOfRange(row, at + Long.BYTES, row.length)));
+  }
+
+  private ByteBuffer slots(int partition, Key key, int more) {
+    byte[] bytes = key.bytes();
+    return begin(partition, SLOT, Short.BYTES + bytes.length + more)
+        .putShort((short) bytes.length)
+        .put(bytes);
+  }
+
+  private ByteBuffer begin(int partition, byte kind, int more) {
+    return ByteBuffer.allocate(nameBytes.length + 2 + more)
+        .put((byte) partition)
+        .put(nameBytes)
+        .put(kind);
+  }
+
+  /** Negative numbers first, when bytes are compared; its own inverse. */
+  private static long sortable(long number) {
+    return number ^ Long.MIN_VALUE;
+  }
+}

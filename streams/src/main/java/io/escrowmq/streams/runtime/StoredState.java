@@ -1,0 +1,43 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.StreamRequests;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads what a broker has of an application's state. Thread-safe; blocks. */
+record StoredState(StreamRequests broker, String application, String id) {
+
+  /** A page for each range. */
+  List<ReadState.Page> pages(List<ReadState.Range> ranges) {
+    List<ReadState.Page> pages = new ArrayList<>(ranges.size());
+    while (pages.size() < ranges.size()) {
+      pages.addAll(some(ranges.subList(pages.size(), ranges.size())));
+    }
+    return pages;
+  }
+
+  /** Pages of the first ranges, as many as one answer has. */
+  List<ReadState.Page> some(List<ReadState.Range> ranges) {
+    List<ReadState.Range> asked = ranges.subList(0, Math.min(ranges.size(), ReadState.MOST_RANGES));
+    return Answers.await(broker.state(new ReadState(application, id, asked))).pages();
+  }
+
+  /** All rows of a range, of which this is the first page. */
+  List<ReadState.Row> whole(ReadState.Range range, ReadState.Page first) {
+    if (!first.more()) {
+      return first.rows();
+    }
+    List<ReadState.Row> rows = new ArrayList<>(first.rows());
+    ReadState.Page page = first;
+    while (page.more()) {
+      page = behind(range, rows.get(rows.size() - 1));
+      rows.addAll(page.rows());
+    }
+    return rows;
+  }
+
+  ReadState.Page behind(ReadState.Range range, ReadState.Row row) {
+    return some(List.of(new ReadState.Range(range.prefix(), row.key(), range.most()))).get(0);
+  }
+}

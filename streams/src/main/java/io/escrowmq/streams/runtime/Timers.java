@@ -1,0 +1,80 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.stream.coordinator.ReadState;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The earliest timers of a store in one partition; the others are only rows. For one thread. */
+final class Timers {
+  static final int PAGE = 1_024;
+  private static final int MOST = 4 * PAGE;
+
+  private final NavigableSet<Timer> earliest = new TreeSet<>();
+
+  /** Up to this one, all are here. Null before the first page. */
+  private @Nullable Timer horizon;
+
+  private boolean complete;
+
+  /** Sorted as their rows are. */
+  record Timer(long dueMs, Key key) implements Comparable<Timer> {
+    @Override
+    public int compareTo(Timer other) {
+      return dueMs != other.dueMs ? Long.compare(dueMs, other.dueMs) : key.compareTo(other.key);
+    }
+  }
+
+  /** {@code none} if it is known that there is no timer. */
+  Timers(boolean none) {
+    complete = none;
+  }
+
+  void move(Key key, long fromMs, long toMs) {
+    earliest.remove(new Timer(fromMs, key));
+    Timer next = new Timer(toMs, key);
+    if (toMs != Store.NEVER && (complete || (horizon != null && next.compareTo(horizon) <= 0))) {
+      earliest.add(next);
+    }
+    if (earliest.size() > MOST) {
+      earliest.pollLast();
+      horizon = earliest.last();
+      complete = false;
+    }
+  }
+
+  NavigableSet<Timer> earliest() {
+    return earliest;
+  }
+
+  /** No timer is due before it. */
+  long firstDueMs() {
+    if (!earliest.isEmpty()) {
+      return earliest.first().dueMs();
+    }
+    if (complete) {
+      return Store.NEVER;
+    }
+    return horizon == null ? Long.MIN_VALUE : horizon.dueMs();
+  }
+
+  boolean needsPage() {
+    return !complete && earliest.isEmpty();
+  }
+
+  ReadState.Range nextPage(Store store, int partition) {
+    return new ReadState.Range(
+        store.timerPrefix(partition),
+        horizon == null ? new byte[0] : store.timerRow(partition, horizon),
+        PAGE);
+  }
+
+  /** Rows that were read while nothing was uncommitted. */
+  void add(Store store, ReadState.Page page) {
+    for (ReadState.Row row : page.rows()) {
+      horizon = store.timerOf(row.key());
+      earliest.add(horizon);
+    }
+    complete = !page.more();
+  }
+}
