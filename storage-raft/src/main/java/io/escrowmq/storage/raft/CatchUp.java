@@ -22,9 +22,6 @@ record CatchUp(MemberStore store, OtherMembers others) {
 
   private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
 
-  /** Frames asked for at once. */
-  private static final int PART_BYTES = 4 << 20;
-
   /** If less is missing, the others may wait for this member, and the leader surely answers. */
   private static final long MUCH_BYTES = 64 << 20;
 
@@ -63,11 +60,12 @@ record CatchUp(MemberStore store, OtherMembers others) {
     long from = store.current().end();
     String group = others.settings().group();
     log.info("{} fetches its log from {} on, from {}", group, from, member);
+    OtherMembers.PartSize size = new OtherMembers.PartSize();
     while (!has(wanted)) {
       ReplicaStore current = store.current();
       MemberCall call =
-          new MemberCall.ReadLog(others.settings().shard(), current.end(), PART_BYTES);
-      LogPiece piece = PieceCodec.decode(ByteBuffer.wrap(others.ask(member, call)));
+          new MemberCall.ReadLog(others.settings().shard(), current.end(), size.bytes());
+      LogPiece piece = PieceCodec.decode(ByteBuffer.wrap(others.ask(member, call, size)));
       if (piece.from() > current.end()) {
         long room = store.roomBytes();
         store.replace(folder -> new StoreCopier(others).fetch(member, folder, room));

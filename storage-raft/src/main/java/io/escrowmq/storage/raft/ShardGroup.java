@@ -266,7 +266,8 @@ final class ShardGroup implements AutoCloseable {
 
   /** Returns when this member has begun the group with the store that lies here, or is closed. */
   private void beginWithData() throws IOException {
-    PreparedStore store = new PreparedStore(new OtherMembers(settings, transport, () -> closing));
+    PreparedStore store =
+        new PreparedStore(new OtherMembers(settings, transport, () -> closing, clock));
     String reason = store.waitsFor();
     while (!reason.isEmpty() && !closing) {
       admission.waitFor(reason);

@@ -65,7 +65,8 @@ final class ShardMember implements OpenMember {
       throws IOException {
     PeerId self = GroupSettings.peer(transport.self());
     LoyalNode node = new LoyalNode(settings.group(), self, around.clock());
-    CatchUp catchUp = new CatchUp(store, new OtherMembers(settings, transport, store::isEnding));
+    CatchUp catchUp =
+        new CatchUp(store, new OtherMembers(settings, transport, store::isEnding, around.clock()));
     ShardMachine machine =
         new ShardMachine(settings, node, catchUp, around.clock(), around.wakeUp());
     MemberOptions options = transport.nodeOptions();

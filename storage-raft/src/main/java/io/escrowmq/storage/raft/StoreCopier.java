@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
 record StoreCopier(OtherMembers others) {
 
   private static final Logger log = LoggerFactory.getLogger(StoreCopier.class);
-  private static final int PART_BYTES = 4 << 20;
 
   /** Has the member make a copy, and fetches it into a new folder if there is room for it. */
   void fetch(Endpoint member, Path folder, long roomBytes) throws IOException {
@@ -52,13 +51,16 @@ record StoreCopier(OtherMembers others) {
     Files.createDirectories(file.getParent());
     try (FileChannel out =
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      OtherMembers.PartSize parts = new OtherMembers.PartSize();
       while (out.position() < size) {
-        int wanted = (int) Math.min(PART_BYTES, size - out.position());
+        int wanted = (int) Math.min(parts.bytes(), size - out.position());
         int shard = others.settings().shard();
         ByteBuffer part =
             ByteBuffer.wrap(
                 others.ask(
-                    member, new MemberCall.ReadCopy(shard, copy, name, out.position(), wanted)));
+                    member,
+                    new MemberCall.ReadCopy(shard, copy, name, out.position(), wanted),
+                    parts));
         if (part.remaining() != wanted) {
           throw new IOException(member + " gave " + part.remaining() + " bytes of " + wanted);
         }

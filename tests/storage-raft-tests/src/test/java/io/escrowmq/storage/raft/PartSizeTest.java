@@ -1,0 +1,39 @@
+package io.escrowmq.storage.raft;
+
+import java.util.Collections;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A member gives up a part after 10 s. */
+final class PartSizeTest {
+  private final OtherMembers.PartSize size = new OtherMembers.PartSize();
+
+  /** How long the slowest of twenty parts took. */
+  private Duration fetchAt(long bytesPerSecond) {
+    Duration longest = Duration.ZERO;
+    for (int part = 0; part < 20; part++) {
+      Duration took = Duration.ofMillis(5 + 1_000L * size.bytes() / bytesPerSecond);
+      longest = Collections.max(List.of(longest, took));
+      size.came(size.bytes(), took);
+    }
+    return longest;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {20_000, 100_000, 400_000})
+  void onALinkTooSlowForTheLargestPartEachArrivesInTime(long bytesPerSecond) {
+    assertThat(fetchAt(bytesPerSecond)).isLessThan(Duration.ofSeconds(4));
+  }
+
+  @Test
+  void onAQuickOnePartsAreLargestAndShrinkWhenItSlowsDown() {
+    fetchAt(100_000_000);
+    assertThat(size.bytes()).isEqualTo(4 << 20);
+    fetchAt(500_000);
+    assertThat(size.bytes()).isBetween(400_000, 500_000);
+  }
+}
