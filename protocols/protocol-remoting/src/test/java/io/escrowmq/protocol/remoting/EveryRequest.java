@@ -3,6 +3,12 @@ package io.escrowmq.protocol.remoting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.Take;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
@@ -10,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A request of each kind, about one topic and one group. */
 final class EveryRequest {
@@ -72,6 +79,9 @@ final class EveryRequest {
       // One message of nothing: its size, its numbers, all 0.
       return ByteBuffer.allocate(22).putInt(22).array();
     }
+    if (code >= RequestCodes.TAKE_TASKS && code <= RequestCodes.OPEN_STREAMS) {
+      return ofStreams(code);
+    }
     String queue = "{\"topic\":\"secret\",\"brokerName\":\"b\",\"queueId\":0}";
     String entry = "{\"resource\":\"*\",\"actions\":[\"All\"],\"decision\":\"Allow\"}";
     String text =
@@ -96,5 +106,29 @@ final class EveryRequest {
           default -> "{}";
         };
     return text.getBytes(UTF_8);
+  }
+
+  private static byte[] ofStreams(int code) {
+    return switch (code) {
+      case RequestCodes.TAKE_TASKS ->
+          new Take(GROUP, "x", 0, "x", Take.Wish.SHARE, 100, List.of()).bytes();
+      case RequestCodes.READ_STATE -> new ReadState(GROUP, "x", List.of()).bytes();
+      case RequestCodes.READ_EVENTS -> new ReadEvents(GROUP, "x", 0, 0, false, List.of()).bytes();
+      case RequestCodes.OPEN_STREAMS ->
+          new Open(
+                  GROUP,
+                  Optional.of(
+                      new Open.Definition(
+                          new Layout("x", List.of("b"), 1, true), FakeStreams.PLAN)))
+              .bytes();
+      default ->
+          new Commit(
+                  GROUP,
+                  "x",
+                  List.of(),
+                  List.of(new Commit.Output(TOPIC, false, 0, "", 0, new byte[0])),
+                  List.of())
+              .bytes();
+    };
   }
 }

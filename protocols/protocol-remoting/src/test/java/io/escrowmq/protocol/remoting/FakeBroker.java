@@ -28,6 +28,7 @@ import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.access.CheckedBroker;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.streams.StreamServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageBuilder;
@@ -610,5 +611,10 @@ final class FakeBroker
         .push(
             new ServerPush.CheckTransaction(
                 "pg", new TransactionHandle(queueOffset, position), "U", half));
+  }
+
+  @Override
+  public StreamServices streams() {
+    return new FakeStreams();
   }
 }

@@ -97,6 +97,7 @@ final class DeniedTopicTest {
           "GroupProgress.of",
           "PullChecks.open",
           "SagaDesk.list",
+          "StreamDesk.list",
           "TransactionContents.of",
           "TransactionDesk.list",
           "TransactionDesk.proposals",

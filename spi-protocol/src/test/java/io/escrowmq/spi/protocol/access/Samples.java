@@ -110,6 +110,7 @@ record Samples(Principal user, String text, Message message) {
     Map<Class<?>, Object> known =
         Map.ofEntries(
             Map.entry(String.class, text),
+            Map.entry(byte.class, (byte) 1),
             Map.entry(int.class, 1),
             Map.entry(Integer.class, 1),
             Map.entry(long.class, 1L),

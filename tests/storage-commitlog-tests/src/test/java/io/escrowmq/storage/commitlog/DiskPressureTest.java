@@ -73,6 +73,8 @@ class DiskPressureTest {
     assertThatThrownBy(this::append)
         .isInstanceOf(StorageException.Full.class)
         .hasMessageContaining("90 %");
+    assertThatThrownBy(() -> write(WriteBatch.of(new Mutation.Put(WriteBatch.STATE_TABLE, Bytes.utf8("count"), Bytes.utf8("7")))), "state of streams")
+        .isInstanceOf(StorageException.Full.class);
     awaitState(State.FULL);
     putRow();
     awaitState(State.FULL);

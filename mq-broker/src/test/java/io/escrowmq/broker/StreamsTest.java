@@ -1,0 +1,347 @@
+package io.escrowmq.broker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.streams.StreamDesk;
+import io.escrowmq.spi.protocol.streams.StreamServices;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.Plan;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.StreamLimits;
+import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The requests of stream applications, as an instance makes them; also one that misbehaves. */
+final class StreamsTest {
+  private static final String ID = "0123abcd";
+  private static final TaskName SOURCE = new TaskName("in", 0);
+  private static final TaskName PARTITION = TaskName.partition(0);
+  private static final Plan PLAN = plan("in", "out");
+
+  private final BrokerFixture fixture =
+      BrokerFixture.start(BrokerSettings.DEFAULT.withStreams(new StreamLimits(1_000, 100, 2)));
+  private final FakeConnection connection = new FakeConnection("one");
+
+  private static Plan plan(String input, String output) {
+    return new Plan(
+        List.of(input), List.of(output), List.of(new Plan.Step("by-key", "keys", true)), "", "");
+  }
+
+  @BeforeEach
+  void define() {
+    fixture.topic("in", 1);
+    open("app", PLAN);
+  }
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  private StreamServices streams() {
+    return fixture.broker.streams();
+  }
+
+  private StreamDesk desk() {
+    return fixture.broker.operations().streamDesk();
+  }
+
+  private void open(String application, Plan plan) {
+    streams()
+        .open(
+            new Open(
+                application,
+                Optional.of(
+                    new Open.Definition(new Layout(ID, List.of("escrowmq"), 2, true), plan))));
+  }
+
+  private Map<TaskName, TaskRow> take(
+      String application, FakeConnection member, Collection<TaskRow> held) {
+    Take request =
+        new Take(
+            application,
+            ID,
+            PLAN.version(),
+            member.id(),
+            Take.Wish.SHARE,
+            10_000,
+            held.stream().map(Take.Held::of).toList());
+    return streams().take(request, member).tasks().stream()
+        .collect(Collectors.toMap(TaskRow::name, it -> it));
+  }
+
+  private TaskRow taken(String application, TaskName task) {
+    return take(application, connection, List.of()).get(task);
+  }
+
+  private static TaskRow next(TaskRow row) {
+    return new TaskRow(
+        row.name(),
+        row.epoch(),
+        row.commit() + 1,
+        row.progress(),
+        row.counts(),
+        row.size(),
+        row.stop(),
+        row.skip());
+  }
+
+  private static Commit commit(
+      String application, TaskRow row, List<Commit.Change> changes, Commit.Output... outputs) {
+    return new Commit(
+        application, ID, List.of(new Commit.Task(next(row), changes)), List.of(outputs), List.of());
+  }
+
+  private Commit.Verdict send(Commit commit) {
+    return streams().commit(commit, connection);
+  }
+
+  private static Commit.Output result(String topic, String key, String text) {
+    return new Commit.Output(topic, false, 0, key, 1_234, text.getBytes(UTF_8));
+  }
+
+  private static byte[] key(int number) {
+    return new byte[] {0, (byte) (number >> 8), (byte) number};
+  }
+
+  private static List<Commit.Change> rows(int from, int to, int bytes, int before) {
+    return IntStream.range(from, to)
+        .mapToObj(it -> new Commit.Change(key(it), false, new byte[bytes], before))
+        .toList();
+  }
+
+  private static List<Commit.Change> newRows(int from, int to, int bytes) {
+    return rows(from, to, bytes, Commit.Change.ABSENT);
+  }
+
+  private List<ReadState.Row> state(String application) {
+    return streams()
+        .state(
+            new ReadState(
+                application, ID, List.of(new ReadState.Range(new byte[] {0}, new byte[0], 1_000))))
+        .pages()
+        .getFirst()
+        .rows();
+  }
+
+  private static void refused(String why, Runnable request) {
+    assertThatThrownBy(request::run)
+        .isInstanceOfSatisfying(
+            BrokerException.class, it -> assertThat(it.describe()).contains(why));
+  }
+
+  @Test
+  void aCommitIsOneBatchAndCountsOnceHoweverOftenItComes() {
+    Commit commit =
+        commit("app", taken("app", PARTITION), newRows(0, 2, 1), result("out", "card", "alert"));
+    fixture.storage.takeBatches();
+    assertThat(send(commit)).isEqualTo(Commit.Verdict.APPLIED);
+    assertThat(fixture.storage.takeBatches()).hasSize(1);
+    fixture.restart();
+    assertThat(send(commit)).isEqualTo(Commit.Verdict.REPEATED);
+    assertThat(state("app")).hasSize(2);
+    assertThat(desk().find("app").orElseThrow().size()).isEqualTo(new StateSize(2, 8));
+    assertThat(fixture.messages("out", 0))
+        .singleElement()
+        .satisfies(it -> {
+          assertThat(it.property(PropertyNames.ORDERING_KEY)).contains("card");
+          assertThat(it.bornTimeMs()).isEqualTo(1_234);
+          assertThat(it.uniqueKey()).isPresent();
+        });
+  }
+
+  @Test
+  void aTwinThatOvertakesACommitBetweenItsLookAndItsWriteLeavesOneResult() {
+    Commit commit =
+        commit("app", taken("app", PARTITION), newRows(0, 1, 1), result("out", "", "alert"));
+    fixture.storage.meanwhile(() -> {
+      fixture.storage.meanwhile(() -> {});
+      assertThat(send(commit)).isEqualTo(Commit.Verdict.APPLIED);
+    });
+    assertThat(send(commit)).isEqualTo(Commit.Verdict.REPEATED);
+    assertThat(fixture.bodies("out", 0)).containsExactly("alert");
+  }
+
+  @Test
+  void aMemberThatWasSilentForItsLeaseLosesItsTasksAndCannotCommit() {
+    Commit late = commit("app", taken("app", SOURCE), List.of(), result("out", "", "late"));
+    FakeConnection other = new FakeConnection("two");
+    assertThat(take("app", other, List.of())).isEmpty();
+    fixture.pass(Duration.ofSeconds(11));
+    assertThat(take("app", other, List.of())).hasSize(3);
+    assertThat(send(late)).isEqualTo(Commit.Verdict.FENCED);
+    assertThat(fixture.bodies("out", 0)).isEmpty();
+  }
+
+  @Test
+  void aMemberKeepsWhatItHasGivesUpWhatIsTooMuchAndLeavesWithItsConnection() {
+    Map<TaskName, TaskRow> all = take("app", connection, List.of());
+    FakeConnection other = new FakeConnection("two");
+    take("app", other, List.of());
+    Map<TaskName, TaskRow> kept = take("app", connection, all.values());
+    assertThat(all).containsAllEntriesOf(kept);
+    assertThat(kept.size() + take("app", other, List.of()).size()).isEqualTo(3);
+    assertThat(fixture.broker.groups().members("app")).containsExactly("one", "two");
+    other.close();
+    assertThat(take("app", connection, kept.values())).hasSize(3);
+  }
+
+  @Test
+  void aWaitingReadEndsWithAMessageAndGivesNothingOfOtherTopics() {
+    long revision = streams().events(read("in", 0, 0)).revision();
+    CompletableFuture<ReadEvents.Answer> waiting =
+        CompletableFuture.supplyAsync(() -> streams().events(read("in", 10_000, revision)));
+    fixture.send(Requests.to("in").property(PropertyNames.ORDERING_KEY, "card").body("paid"));
+    assertThat(waiting.join().pages().getFirst().events())
+        .singleElement()
+        .satisfies(it -> {
+          assertThat(it.key()).isEqualTo("card");
+          assertThat(it.body()).asString(UTF_8).isEqualTo("paid");
+        });
+    refused("does not read out", () -> streams().events(read("out", 0, 0)));
+  }
+
+  private static ReadEvents read(String topic, int waitMs, long revision) {
+    return new ReadEvents(
+        "app",
+        ID,
+        waitMs,
+        revision,
+        true,
+        List.of(new ReadEvents.Cursor(topic, false, 0, 0, 0, 10, 1_000)));
+  }
+
+  @Test
+  void anApplicationAtALimitIsToldWhichMayShrinkAndHarmsNoOther() {
+    open("other", PLAN);
+    TaskRow row = taken("app", PARTITION);
+    refused(
+        "101 rows on this broker, and the limit is 100. Raise escrowmq.streams.max-state-rows",
+        () -> send(commit("app", row, newRows(0, 101, 0))));
+    refused(
+        "1003 bytes on this broker, and the limit is 1000. Raise escrowmq.streams.max-state-size",
+        () -> send(commit("app", row, newRows(0, 1, 1_000))));
+    assertThat(desk().find("app").orElseThrow().refusal()).contains("max-state-size");
+    assertThat(send(commit("app", row, newRows(0, 100, 7)))).isEqualTo(Commit.Verdict.APPLIED);
+    assertThat(send(commit("app", next(row), rows(0, 100, 1, 7))))
+        .isEqualTo(Commit.Verdict.APPLIED);
+    assertThat(desk().find("app").orElseThrow().refusal()).isEmpty();
+
+    assertThat(state("other")).isEmpty();
+    assertThat(send(commit("other", taken("other", PARTITION), newRows(0, 100, 7))))
+        .isEqualTo(Commit.Verdict.APPLIED);
+    assertThat(state("app")).allSatisfy(it -> assertThat(it.value()).hasSize(1));
+    refused("escrowmq.streams.max-applications", () -> open("third", PLAN));
+  }
+
+  @Test
+  void whatIsTooLargeOrNoneOfItsBusinessIsRefusedWhole() {
+    TaskRow row = taken("app", PARTITION);
+    Commit.Output large = new Commit.Output("out", false, 0, "", 0, new byte[3 << 20]);
+    Commit.Change foreign =
+        new Commit.Change(new byte[] {1}, false, new byte[0], Commit.Change.ABSENT);
+    refused(
+        "4001 messages and rows, and the limit is 4000",
+        () -> send(commit("app", row, newRows(0, 3_999, 0))));
+    refused(
+        "bytes, and the limit is 8388608",
+        () -> send(commit("app", row, List.of(), large, large, large)));
+    refused(
+        "a row of state has 262145 bytes", () -> send(commit("app", row, newRows(0, 1, 262_145))));
+    refused("not its own", () -> send(commit("app", row, List.of(foreign))));
+    refused(
+        "does not send to in",
+        () -> send(commit("app", row, List.of(), result("out", "", "a"), result("in", "", "b"))));
+    refused(
+        "U+0001",
+        () -> send(commit("app", row, List.of(), result("out", "k\u0002TRAN_MSG\u0001true", "a"))));
+    refused("belongs to the system", () -> open("app", plan("in", SagaDesk.TOPIC)));
+    refused("retry or dead-letter topic", () -> open("other", plan("%DLQ%app", "out")));
+    assertThat(fixture.bodies("out", 0)).isEmpty();
+  }
+
+  @Test
+  void whoHidesItsGrowthIsFoundOutAndThenEveryRowIsLookedUp() {
+    TaskRow row = taken("app", PARTITION);
+    refused("other than it is", () -> send(commit("app", row, rows(0, 200, 9, 9))));
+    List<Commit.Change> mostlyTrue =
+        Stream.concat(newRows(0, 99, 0).stream(), rows(99, 100, 5_000, 5_000).stream()).toList();
+    IntStream.range(0, 5)
+        .forEach(_ -> refused("other than it is", () -> send(commit("app", row, mostlyTrue))));
+    assertThat(state("app")).isEmpty();
+  }
+
+  @Test
+  void aGroupBelongsEitherToConsumersOrToAnApplication() {
+    fixture
+        .broker
+        .groups()
+        .heartbeat(connection, BrokerFixture.consumer("reader", "billing", "in", "*"));
+    refused("the consumer group billing is in use", () -> open("billing", PLAN));
+    GroupDirectory groups = fixture.broker.operations().groups();
+    refused(
+        "./mq streams reset app",
+        () -> groups.progress().move("app", Map.of(new QueueId("in", 0), 0L)));
+    refused("./mq streams reset app", () -> groups.delete("app", true));
+  }
+
+  @Test
+  void aResetWaitsForInstancesToStopAndForgetsStateAndPositionsTogether() {
+    Commit.Output handedOver = new Commit.Output("by-key", true, 1, "", 0, new byte[1]);
+    TaskRow row = taken("app", PARTITION);
+    send(commit("app", row, newRows(0, 3, 1), handedOver, result("out", "", "stays")));
+    assertThat(desk().find("app").orElseThrow().backlogs()).containsOnlyKeys(TaskName.partition(1));
+    refused("application app runs: one", () -> desk().reset("app"));
+    connection.close();
+    fixture.broker.groups().connectionClosed(connection);
+
+    assertThat(desk().reset("app")).isTrue();
+    refused("it was reset", () -> send(commit("app", next(row), List.of())));
+    fixture.restart();
+    assertThat(desk().list()).isEmpty();
+    assertThat(fixture.storage.tables().names())
+        .noneMatch(it -> it.startsWith("stream-"))
+        .contains(StoredAuditLog.TABLE);
+    assertThat(fixture.messages("app:by-key:" + ID, 1)).isEmpty();
+    assertThat(fixture.bodies("out", 0)).containsExactly("stays");
+    open("app", plan("elsewhere", "out"));
+  }
+
+  @Test
+  void aTaskWhoseRowIsGoneDoesNotBeginAnew() {
+    taken("app", SOURCE);
+    BrokerFixture.get(
+        fixture.storage.write(
+            WriteBatch.of(new Mutation.Delete("stream-tasks", Bytes.utf8("app/in@0")))));
+    refused("the row of task in@0 of application app is gone", () -> taken("app", SOURCE));
+  }
+}

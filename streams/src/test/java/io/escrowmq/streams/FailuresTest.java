@@ -1,0 +1,296 @@
+package io.escrowmq.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.streams.runtime.Instance;
+import io.escrowmq.streams.runtime.MemoryBroker;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Events that fail, cycles that are too large, and what is missing or has changed. */
+final class FailuresTest {
+  private static final Format<String> TEXT = Format.text();
+
+  private final Topology topology = Topology.of("failures");
+  private boolean broken = true;
+
+  /** The count has changed by the time that the sum fails. */
+  private Table<String, Long> countAndSum() {
+    Keyed<String, String> keyed =
+        topology.stream("in", TEXT).keyBy("by-letter", it -> it.substring(0, 1), TEXT);
+    Table<String, Long> counts = keyed.count("counts");
+    counts.changes().to("out");
+    keyed.sum("sums", it -> broken ? Long.parseLong(it.substring(1)) : 0);
+    return counts;
+  }
+
+  private static void sendAll(TestStreams test, String... events) {
+    test.together(() -> List.of(events).forEach(it -> test.send("in", "one queue", it)));
+  }
+
+  @Test
+  void aFailingEventParksItsPartitionForEverybodyAndOthersGoOn() {
+    Table<String, Long> counts = countAndSum();
+    TestStreams test = TestStreams.of(topology);
+    assertThatThrownBy(() -> sendAll(test, "a1", "a?", "a3", "b1"))
+        .isInstanceOf(StreamsException.class)
+        .hasMessageContainingAll(
+            "is parked", "step sums", "offset 1 of topic in", "NumberFormatException");
+    test.crash();
+    sendAll(test, "a4", "b2");
+    assertThat(test.scan(counts, 9)).isEqualTo(Map.of("a", 1L, "b", 2L));
+    assertThat(test.tasks().stream().filter(it -> it.stop().isPresent()).map(Task::lag))
+        .containsExactly(3L);
+
+    broken = false;
+    test.resume(false);
+    assertThat(test.scan(counts, 9)).isEqualTo(Map.of("a", 4L, "b", 2L));
+  }
+
+  @Test
+  void anOperatorSkipsOneEventAndNoOther() {
+    Table<String, Long> counts = countAndSum();
+    TestStreams test = TestStreams.of(topology);
+    assertThatThrownBy(() -> sendAll(test, "a?", "a2", "a!", "a4"))
+        .hasMessageContaining("offset 0");
+    assertThatThrownBy(() -> test.resume(false)).hasMessageContaining("offset 0");
+    assertThatThrownBy(() -> test.resume(true)).hasMessageContaining("offset 2");
+    test.resume(true);
+    assertThat(test.get(counts, "a")).contains(2L);
+    assertThat(test.tasks().stream().mapToLong(Task::failed).sum()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SKIP", "DEAD_LETTER"})
+  void anEventThatIsGivenUpLeavesNothingBehind(OnPoison poison) {
+    countAndSum();
+    TestStreams test = TestStreams.of(topology, Instant.EPOCH, poison);
+    sendAll(test, "a1", "a?", "", "a3");
+    assertThat(test.read("out", Format.longs())).containsExactly(1L, 2L);
+    assertThat(test.tasks().stream().mapToLong(Task::failed).sum()).isEqualTo(2);
+    assertThat(test.deadLetters()).hasSize(poison == OnPoison.SKIP ? 0 : 2);
+  }
+
+  @Test
+  void whatFailsOnlyTwiceCountsOnce() {
+    AtomicInteger calls = new AtomicInteger();
+    topology.stream("in", TEXT).map(it -> calls.incrementAndGet() < 3 ? null : it, TEXT).to("out");
+    TestStreams test = TestStreams.of(topology);
+    test.send("in", "x");
+    assertThat(test.read("out", TEXT)).containsExactly("x");
+  }
+
+  @Test
+  void aKeyThatIsNullEmptyOrTooLongFailsItsEvent() {
+    topology.stream("in", TEXT)
+        .keyBy("by-text", it -> it.equals("null") ? null : it, TEXT)
+        .count("counts")
+        .to("out");
+    TestStreams test = TestStreams.of(topology, Instant.EPOCH, OnPoison.DEAD_LETTER);
+    List.of("null", "", "k".repeat(513), "line\nbreak", "k".repeat(512))
+        .forEach(it -> test.send("in", it));
+    assertThat(test.deadLetters())
+        .satisfiesExactly(
+            it -> assertThat(it).contains("the key of by-text is null"),
+            it -> assertThat(it).contains("1 to 512 bytes, not 0"),
+            it -> assertThat(it).contains("not 513"),
+            it -> assertThat(it).contains("no text without control characters"));
+    assertThat(test.read("out", Format.longs())).containsExactly(1L);
+  }
+
+  @Test
+  void aTimerThatFailsParksItsTaskOrIsSkippedAlone() {
+    topology.stream("in", TEXT)
+        .keyBy("by-text", it -> it, TEXT)
+        .window(Windows.tumbling(Duration.ofSeconds(1)))
+        .whenClosed()
+        .count("counts")
+        .changes((window, count) -> 10 / (count - 1), Format.longs())
+        .to("out");
+    TestStreams test = TestStreams.of(topology, Instant.EPOCH, OnPoison.DEAD_LETTER);
+    test.send("in", "a");
+    test.advance(Duration.ofSeconds(1));
+    sendAll(test, "a", "a");
+    assertThatThrownBy(() -> test.advance(Duration.ofMinutes(1)))
+        .hasMessageContainingAll("a timer of partition", "by zero");
+    test.resume(true);
+    assertThat(test.read("out", Format.longs())).containsExactly(10L);
+  }
+
+  @Test
+  void aCycleThatIsTooLargeIsDoneWithFewerEventsAndAnEventThatIsFails() {
+    Table<Long, Long> counts =
+        topology.stream("in", Format.longs())
+            .flatMap(it -> LongStream.range(0, it).boxed().toList(), Format.longs())
+            .keyBy("by-number", it -> it, Format.longs())
+            .count("counts");
+    counts.changes().to("out");
+    TestStreams test = TestStreams.of(topology, Instant.EPOCH, OnPoison.DEAD_LETTER);
+    test.together(
+        () -> LongStream.of(1_900, 1_900, 1_901, 1_900, 5).forEach(it -> test.send("in", it)));
+    assertThat(test.read("out", Format.longs())).hasSize(3 * 1_900 + 5);
+    assertThat(test.scan(counts, 5_000))
+        .hasSize(1_900)
+        .containsEntry(4L, 4L)
+        .containsEntry(1_899L, 3L);
+    assertThat(test.scan(counts, 7)).hasSize(7);
+    assertThat(test.deadLetters())
+        .singleElement()
+        .asString()
+        .contains("one event causes 1901 messages");
+  }
+
+  @Test
+  void largeMessagesGoInSeveralCommitsAndLargeStateFails() {
+    Stream<byte[]> bodies = topology.stream("in", Format.bytes());
+    bodies.to("out");
+    topology.stream("state", Format.bytes())
+        .keyBy("all", it -> "k", TEXT)
+        .reduce("last", (old, next) -> next);
+    TestStreams test = TestStreams.of(topology, Instant.EPOCH, OnPoison.DEAD_LETTER);
+    test.together(() -> IntStream.range(0, 5).forEach(it -> test.send("in", new byte[3 << 20])));
+    test.send("state", new byte[(256 << 10) + 1]);
+    assertThat(test.results("out", Format.bytes())).hasSize(5);
+    assertThat(test.deadLetters())
+        .singleElement()
+        .asString()
+        .contains("a value in last has 262145 bytes");
+  }
+
+  @Test
+  void moreTimersThanMemoryHoldsAllFire() {
+    topology.stream("in", TEXT)
+        .keyBy("by-text", it -> it, TEXT)
+        .window(Windows.tumbling(Duration.ofSeconds(1)))
+        .whenClosed()
+        .count("counts")
+        .changes()
+        .to("out");
+    TestStreams test = TestStreams.of(topology);
+    test.together(() -> IntStream.range(0, 18_000).forEach(it -> test.send("in", "k" + it)));
+    test.advance(Duration.ofMinutes(1));
+    assertThat(test.read("out", Format.longs())).hasSize(18_000).containsOnly(1L);
+  }
+
+  @Test
+  void messagesThatWereDeletedUnreadParkTheTaskUntilAnOperatorGivesThemUp() {
+    topology.stream("in", TEXT).to("out");
+    Lab lab = new Lab(1, "in");
+    lab.start(topology, OnPoison.SKIP);
+    lab.settle();
+    lab.broker(0).append("in", 0, "", 0, TEXT.encode("lost"));
+    lab.broker(0).deleteMessages("in");
+    lab.broker(0).append("in", 0, "", 0, TEXT.encode("kept"));
+    lab.settle();
+    assertThat(lab.stops())
+        .singleElement()
+        .asString()
+        .contains("offset 0 of topic in, queue 0", "deleted before they were read");
+    assertThat(lab.texts("out")).isEmpty();
+    lab.broker(0).resume(true);
+    lab.settle();
+    assertThat(lab.texts("out")).containsExactly("kept");
+  }
+
+  @Test
+  void eventsWaitForATableWhoseTopicIsMissing() {
+    topology.stream("in", TEXT)
+        .keyBy("by-text", it -> it, TEXT)
+        .leftJoin(topology.table("names", TEXT, TEXT), (event, name) -> event + " " + name, TEXT)
+        .to("out");
+    Lab lab = new Lab(2, "in");
+    lab.start(topology, OnPoison.STOP);
+    lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
+    lab.settle();
+    assertThat(lab.texts("out")).isEmpty();
+    lab.broker(1).createTopic("names", 1);
+    lab.broker(1).append("names", 0, "a", 0, TEXT.encode("Ann"));
+    lab.settle();
+    assertThat(lab.texts("out")).containsExactly("a Ann");
+  }
+
+  @Test
+  void aBrokersClockThatIsAheadOfTheInstancesClosesNoWindow() {
+    topology.stream("in", TEXT)
+        .keyBy("by-text", it -> it, TEXT)
+        .window(Windows.tumbling(Duration.ofHours(1)))
+        .whenClosed()
+        .count("counts")
+        .changes()
+        .to("out");
+    Lab lab = new Lab(1, "in");
+    lab.start(topology, OnPoison.STOP);
+    lab.broker(0).append("in", 0, "", lab.nowMs, TEXT.encode("a"));
+    lab.settle();
+    lab.behindMs = Duration.ofDays(10).toMillis();
+    lab.nowMs += lab.behindMs;
+    lab.settle();
+    assertThat(lab.texts("out")).isEmpty();
+    lab.behindMs = 0;
+    lab.settle();
+    assertThat(lab.texts("out")).containsExactly("1");
+  }
+
+  private static Topology version(String topic, Consumer<Keyed<String, String>> steps) {
+    Topology version = Topology.of("failures");
+    steps.accept(version.stream(topic, TEXT).keyBy("by-text", it -> it, TEXT));
+    return version;
+  }
+
+  @Test
+  void aNewVersionKeepsTheStateAndTakesOverFromTheOldOne() {
+    Lab lab = new Lab(1, "in");
+    Instance old = lab.start(version("in", it -> it.count("counts").to("out")), OnPoison.STOP);
+    lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
+    lab.settle();
+    lab.start(
+        version(
+            "in",
+            it -> {
+              it.count("more").to("more");
+              it.count("counts").to("out");
+            }),
+        OnPoison.STOP);
+    lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
+    lab.settle();
+    assertThat(lab.texts("out")).containsExactly("1", "2");
+    assertThat(lab.texts("more")).containsExactly("1");
+    assertThat(old.tasks()).isEmpty();
+    assertThat(old.trouble()).get().asString().contains("another topology has started");
+  }
+
+  @Test
+  void aVersionThatWouldMisreadTheStateIsRefusedAlsoAfterOneThatLacksTheStep() {
+    Lab lab = new Lab(1, "in");
+    lab.start(version("in", it -> it.count("counts")), OnPoison.STOP);
+    lab.start(version("in", it -> it.count("other")), OnPoison.STOP);
+    assertThatThrownBy(
+            () -> lab.start(version("in", it -> it.sum("counts", String::length)), OnPoison.STOP))
+        .hasMessageContaining(
+            "has the state of 'count by by-text', and this topology makes it 'sum by by-text'");
+    assertThatThrownBy(
+            () -> lab.start(version("elsewhere", it -> it.count("counts")), OnPoison.STOP))
+        .hasMessageContaining("it may be another one");
+  }
+
+  @Test
+  void aBrokerThatHasLostItsPartIsNoticed() {
+    Topology counting = version("in", it -> it.count("counts"));
+    Lab lab = new Lab(2, "in");
+    lab.start(counting, OnPoison.STOP);
+    lab.killAll();
+    lab.brokers.set(0, new MemoryBroker("broker-0", () -> Instant.EPOCH));
+    assertThatThrownBy(() -> lab.start(counting, OnPoison.STOP))
+        .hasMessageContaining("broker broker-0 does not have the state");
+  }
+}

@@ -1,0 +1,112 @@
+package io.escrowmq.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.runtime.Instance;
+import io.escrowmq.streams.runtime.MemoryBroker;
+import io.escrowmq.streams.runtime.Settings;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** Brokers in memory and instances on them, all driven by the test's thread. */
+final class Lab {
+  private static final int PARTITIONS = 4;
+  private static final int QUEUES = 2;
+
+  final List<MemoryBroker> brokers = new ArrayList<>();
+  final Map<String, Instance> instances = new LinkedHashMap<>();
+
+  /** What stands between an instance and a broker. */
+  UnaryOperator<StreamRequests> network = it -> it;
+
+  long memoryBytes = 1 << 20;
+  long nowMs = 1_000_000;
+
+  /** How far the clocks of instances are behind that of brokers. */
+  long behindMs;
+
+  private long steadyMs;
+  private int started;
+
+  Lab(int brokerCount, String... topics) {
+    for (int i = 0; i < brokerCount; i++) {
+      brokers.add(new MemoryBroker("broker-" + i, () -> Instant.ofEpochMilli(nowMs)));
+      for (String topic : topics) {
+        broker(i).createTopic(topic, QUEUES);
+      }
+    }
+  }
+
+  MemoryBroker broker(int number) {
+    return brokers.get(number);
+  }
+
+  Instance start(Topology topology, OnPoison poison) {
+    String member = "member-" + ++started;
+    List<StreamRequests> doors = brokers.stream().map(it -> network.apply(it)).toList();
+    Settings settings =
+        Streams.connect("test:1")
+            .onPoison(poison)
+            .memory(memoryBytes)
+            .settings(member, PARTITIONS, () -> Instant.ofEpochMilli(nowMs - behindMs));
+    Instance instance =
+        new Instance(((Graph) topology).compile(poison), settings, () -> doors, () -> steadyMs);
+    instance.meet();
+    instances.put(member, instance);
+    return instance;
+  }
+
+  /** Brokers give it up; it goes on unless it is removed from the instances. */
+  void lose(String member) {
+    brokers.forEach(it -> it.lose(member));
+  }
+
+  void killAll() {
+    instances.keySet().forEach(this::lose);
+    instances.clear();
+  }
+
+  List<Instance.Worker> workers() {
+    return instances.values().stream().flatMap(it -> it.workers().stream()).toList();
+  }
+
+  boolean step(Instance.Worker worker) {
+    steadyMs += 50;
+    return worker.step();
+  }
+
+  /** Until nobody has anything to do, however long one waits. */
+  void settle() {
+    int steps = 0;
+    for (int calm = 0; calm < 12; calm++) {
+      steadyMs += 1_000;
+      for (Instance.Worker worker : workers()) {
+        calm = step(worker) ? -1 : calm;
+      }
+      assertThat(++steps).as("steps without an end").isLessThan(100_000);
+    }
+  }
+
+  List<Commit.Output> results(String topic) {
+    return brokers.stream().flatMap(it -> it.results(topic).stream()).toList();
+  }
+
+  List<String> texts(String topic) {
+    return results(topic).stream().map(it -> Format.text().decode(it.body())).toList();
+  }
+
+  List<TaskRow> tasks() {
+    return brokers.stream().flatMap(it -> it.tasks().stream()).toList();
+  }
+
+  List<TaskRow.Stop> stops() {
+    return tasks().stream().flatMap(it -> it.stop().stream()).toList();
+  }
+}

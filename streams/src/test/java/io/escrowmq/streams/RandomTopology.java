@@ -1,0 +1,327 @@
+package io.escrowmq.streams;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * A topology drawn from a seed, and beside each of its steps what that gives, computed plainly from
+ * whole lists. It has only steps whose results do not depend on the order in which queues are read.
+ */
+final class RandomTopology {
+  static final Format<Event> EVENTS =
+      Format.of(
+          it -> Format.text().encode(it.key() + "," + it.number() + "," + it.timeMs()),
+          RandomTopology::parse);
+
+  private static final Format<String> KEYS = Format.text();
+  private static final int MOST_EVENTS = 400;
+
+  final Topology topology = Topology.of("random");
+
+  /** By topic: what is to be there, in any order. */
+  final Map<String, Flow> streams = new LinkedHashMap<>();
+
+  /** By topic: the last value of each ordering key. */
+  final Map<String, Map<String, String>> tables = new LinkedHashMap<>();
+
+  private final Random random;
+  private final List<Flow> flows = new ArrayList<>();
+  private final Table<String, Long> table;
+  private final Map<String, Long> rows;
+  private int names;
+
+  /** Only a source reads the time out of an event; in expectations it is the event time. */
+  record Event(String key, long number, long timeMs) {}
+
+  /** {@code timed} is false if the times of its events depend on the order of earlier ones. */
+  record Flow(Stream<Event> stream, List<Event> expected, boolean timed) {}
+
+  private record Cut(String key, long startMs, long endMs, long resultMs, List<Event> events) {}
+
+  private static Event parse(byte[] bytes) {
+    String[] parts = Format.text().decode(bytes).split(",", -1);
+    return new Event(parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2]));
+  }
+
+  RandomTopology(Random random, Map<String, List<Event>> inputs, Map<String, Long> rows) {
+    this.random = random;
+    this.rows = rows;
+    this.table = topology.table("rows", KEYS, Format.longs());
+    inputs.forEach((topic, events) ->
+        flows.add(
+            new Flow(
+                topology.stream(topic, EVENTS).timestamps(it -> Instant.ofEpochMilli(it.timeMs())),
+                events,
+                true)));
+    for (int steps = 1 + random.nextInt(6); steps > 0; steps--) {
+      Flow next = next(pick());
+      streams.put(name(), next);
+      if (next.expected().size() <= MOST_EVENTS) {
+        flows.add(next);
+      }
+    }
+    streams.forEach((topic, flow) -> flow.stream().to(topic));
+  }
+
+  private String name() {
+    return "step-" + ++names;
+  }
+
+  /** Mostly a recent one, so that chains come about. */
+  private Flow pick() {
+    return flows.get(random.nextBoolean() ? flows.size() - 1 : random.nextInt(flows.size()));
+  }
+
+  private Keyed<String, Event> keyed(Flow flow) {
+    return flow.stream().keyBy(name(), Event::key, KEYS);
+  }
+
+  private Flow next(Flow flow) {
+    return switch (random.nextInt(flow.timed() ? 11 : 6)) {
+      case 0 ->
+          flat(
+              flow,
+              flow.stream().filter(it -> it.number() % 3 != 0),
+              it -> it.number() % 3 != 0 ? List.of(it) : List.of());
+      case 1 -> {
+        Function<Event, List<Event>> copies =
+            it ->
+                LongStream.range(0, it.number() % 3)
+                    .mapToObj(
+                        i -> new Event("k" + (it.number() + i) % 7, it.number() + i, it.timeMs()))
+                    .toList();
+        yield flat(flow, flow.stream().flatMap(copies, EVENTS), copies);
+      }
+      case 2 -> branches(flow, pick());
+      case 3 -> counts(flow);
+      case 4 ->
+          flat(
+              flow,
+              keyed(flow).join(table, RandomTopology::plus, EVENTS),
+              it -> rows.containsKey(it.key()) ? List.of(plus(it, rows.get(it.key()))) : List.of());
+      case 5 ->
+          flat(
+              flow,
+              keyed(flow).leftJoin(table, RandomTopology::plus, EVENTS),
+              it -> List.of(plus(it, rows.get(it.key()))));
+      case 6 -> join(flow, Optional.of(pick()).filter(Flow::timed).orElse(flow));
+      case 7 -> buckets(flow);
+      default -> windows(flow);
+    };
+  }
+
+  private static Event plus(Event event, Long more) {
+    return new Event(event.key(), event.number() + (more == null ? 1_000 : more), event.timeMs());
+  }
+
+  private static Flow flat(Flow flow, Stream<Event> stream, Function<Event, List<Event>> plainly) {
+    return new Flow(
+        stream,
+        flow.expected().stream().flatMap(it -> plainly.apply(it).stream()).toList(),
+        flow.timed());
+  }
+
+  private static Flow branches(Flow flow, Flow other) {
+    List<Stream<Event>> parts =
+        flow.stream().branch(List.of(it -> it.number() % 2 == 0, it -> it.number() % 3 == 0));
+    List<Event> expected = new ArrayList<>(other.expected());
+    flow.expected()
+        .forEach(it -> {
+          if (it.number() % 2 == 0 || it.number() % 3 != 0) {
+            expected.add(it.number() % 2 == 0 ? plus(it, 1L) : it);
+          }
+        });
+    return new Flow(
+        parts.get(0).map(it -> plus(it, 1L), EVENTS).merge(parts.get(2)).merge(other.stream()),
+        expected,
+        flow.timed() && other.timed());
+  }
+
+  private Flow counts(Flow flow) {
+    Table<String, Long> counts = keyed(flow).count(name());
+    Map<String, Long> sofar = new HashMap<>();
+    List<Event> expected =
+        flow.expected().stream()
+            .map(it -> new Event(it.key(), sofar.merge(it.key(), 1L, Long::sum), 0))
+            .toList();
+    Map<String, String> last = new HashMap<>();
+    sofar.forEach((key, count) -> last.put(key, "" + count));
+    expect(counts, last);
+    return new Flow(
+        counts.changes((key, count) -> new Event(key, count, 0), EVENTS), expected, false);
+  }
+
+  private void expect(Table<?, Long> results, Map<String, String> last) {
+    String topic = name();
+    results.to(topic);
+    tables.put(topic, last);
+  }
+
+  private Flow join(Flow left, Flow right) {
+    long withinMs = random.nextInt(4) * 3_000L;
+    boolean keepsAlone = random.nextBoolean();
+    BiFunction<Event, Event, Event> joiner =
+        (one, other) -> plus(one, other == null ? null : other.number());
+    List<Event> expected = new ArrayList<>();
+    for (Event one : left.expected()) {
+      List<Event> partners =
+          right.expected().stream()
+              .filter(it ->
+                  it.key().equals(one.key()) && Math.abs(it.timeMs() - one.timeMs()) <= withinMs)
+              .toList();
+      partners.forEach(it ->
+          expected.add(
+              new Event(
+                  one.key(), one.number() + it.number(), Math.max(one.timeMs(), it.timeMs()))));
+      if (partners.isEmpty() && keepsAlone) {
+        expected.add(plus(one, null));
+      }
+    }
+    Duration within = Duration.ofMillis(withinMs);
+    return new Flow(
+        keepsAlone
+            ? keyed(left).leftJoin(keyed(right), within, joiner, EVENTS)
+            : keyed(left).join(keyed(right), within, joiner, EVENTS),
+        expected,
+        true);
+  }
+
+  /** A processor that counts what lies in each 20 s, and tells it 10 s later. */
+  private Flow buckets(Flow flow) {
+    Processor<String, Event, String, Event> processor =
+        new Processor<>() {
+          @Override
+          public void event(String key, Event event, Context<String, Event> context) {
+            long dueMs = dueOf(context.time().toEpochMilli());
+            context.state(Objects.toString(context.state(), "") + "<" + dueMs + ">");
+            context.wake(Instant.ofEpochMilli(dueMs));
+          }
+
+          @Override
+          public void timer(String key, Instant due, Context<String, Event> context) {
+            String own = "<" + due.toEpochMilli() + ">";
+            String rest = context.state().replace(own, "");
+            context.emit(
+                new Event(key, (context.state().length() - rest.length()) / own.length(), 0));
+            context.state(rest.isEmpty() ? null : rest);
+          }
+        };
+    Map<Event, Long> counts =
+        flow.expected().stream()
+            .collect(
+                Collectors.groupingBy(
+                    it -> new Event(it.key(), 0, dueOf(it.timeMs())), Collectors.counting()));
+    return new Flow(
+        keyed(flow).process(name(), KEYS, processor, EVENTS),
+        counts.entrySet().stream().map(it -> plus(it.getKey(), it.getValue())).toList(),
+        true);
+  }
+
+  private static long dueOf(long timeMs) {
+    return timeMs / 20_000 * 20_000 + 30_000;
+  }
+
+  private Flow windows(Flow flow) {
+    long sizeMs = (1 + random.nextInt(4)) * 6_000L;
+    long advanceMs = sizeMs / (1 + random.nextInt(3));
+    int kind = random.nextInt(3);
+    Duration size = Duration.ofMillis(sizeMs);
+    Windows windows =
+        List.of(
+                Windows.hopping(size, Duration.ofMillis(advanceMs)),
+                Windows.trailing(size),
+                Windows.session(size))
+            .get(kind);
+    List<Cut> cuts = new ArrayList<>();
+    flow.expected().stream()
+        .sorted(Comparator.comparingLong(Event::timeMs))
+        .collect(Collectors.groupingBy(Event::key))
+        .forEach((key, events) ->
+            cuts.addAll(
+                kind == 0
+                    ? hopping(key, events, sizeMs, advanceMs)
+                    : kind == 1 ? trailing(key, events, sizeMs) : sessions(key, events, sizeMs)));
+    Windowed<String, Event> windowed =
+        keyed(flow).window(windows.grace(Duration.ofSeconds(5 + random.nextInt(3) * 20L)));
+    ToLongFunction<Cut> sum = it -> it.events().stream().mapToLong(Event::number).sum();
+    expect(
+        sumOf(windowed),
+        cuts.stream()
+            .collect(
+                Collectors.toMap(
+                    it ->
+                        it.key()
+                            + "/"
+                            + Instant.ofEpochMilli(it.startMs())
+                            + "/"
+                            + Instant.ofEpochMilli(it.endMs()),
+                    it -> "" + sum.applyAsLong(it))));
+    return new Flow(
+        sumOf(windowed.whenClosed())
+            .changes((window, total) -> new Event(window.key(), total, 0), EVENTS),
+        cuts.stream().map(it -> new Event(it.key(), sum.applyAsLong(it), it.resultMs())).toList(),
+        true);
+  }
+
+  private Table<Window<String>, Long> sumOf(Windowed<String, Event> windowed) {
+    return random.nextBoolean()
+        ? windowed.sum(name(), Event::number)
+        : windowed.aggregate(name(), 0L, (sum, it) -> sum + it.number(), Format.longs());
+  }
+
+  private static List<Event> between(List<Event> events, long fromMs, long toMs) {
+    return events.stream().filter(it -> it.timeMs() >= fromMs && it.timeMs() <= toMs).toList();
+  }
+
+  private static List<Cut> hopping(String key, List<Event> events, long sizeMs, long advanceMs) {
+    return LongStream.rangeClosed(
+            (events.get(0).timeMs() - sizeMs) / advanceMs,
+            events.get(events.size() - 1).timeMs() / advanceMs)
+        .map(it -> it * advanceMs)
+        .mapToObj(start ->
+            new Cut(
+                key,
+                start,
+                start + sizeMs,
+                start + sizeMs - 1,
+                between(events, start, start + sizeMs - 1)))
+        .filter(it -> !it.events().isEmpty())
+        .toList();
+  }
+
+  private static List<Cut> trailing(String key, List<Event> events, long sizeMs) {
+    return events.stream()
+        .map(Event::timeMs)
+        .distinct()
+        .map(end -> new Cut(key, end - sizeMs, end, end, between(events, end - sizeMs + 1, end)))
+        .toList();
+  }
+
+  private static List<Cut> sessions(String key, List<Event> events, long gapMs) {
+    List<Cut> cuts = new ArrayList<>();
+    int first = 0;
+    for (int i = 0; i < events.size(); i++) {
+      long endMs = events.get(i).timeMs();
+      if (i == events.size() - 1 || events.get(i + 1).timeMs() - endMs > gapMs) {
+        cuts.add(
+            new Cut(key, events.get(first).timeMs(), endMs, endMs, events.subList(first, i + 1)));
+        first = i + 1;
+      }
+    }
+    return cuts;
+  }
+}

@@ -1,0 +1,119 @@
+package io.escrowmq.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.streams.runtime.Key;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/**
+ * State as it is stored ({@code docs/formats/streams.md}). What was written like this must stay
+ * readable.
+ */
+final class StoredStateTest {
+  private static final Format<String> TEXT = Format.text();
+
+  @Test
+  void keysStayInTheirPartitions() {
+    assertThat(
+            List.of("a", "card-1", "card-2", "/home").stream()
+                .map(it -> new Key(TEXT.encode(it)).partition(32)))
+        .containsExactly(3, 31, 19, 5);
+  }
+
+  private static Topology everyKind() {
+    Topology topology = Topology.of("stored");
+    Keyed<String, String> keyed = topology.stream("in", TEXT).keyBy("k", it -> it, TEXT);
+    Duration second = Duration.ofSeconds(1);
+    topology.table("t", TEXT, TEXT);
+    keyed.average("avg", it -> 2);
+    keyed.window(Windows.hopping(second, second).grace(Duration.ZERO)).whenClosed().count("hop");
+    keyed.window(Windows.session(second)).aggregate("ses", "", String::concat, TEXT);
+    keyed.window(Windows.trailing(second)).max("tra", String::compareTo);
+    keyed.leftJoin(
+        topology.stream("other", TEXT).keyBy("o", it -> it, TEXT),
+        second,
+        (one, other) -> one,
+        TEXT);
+    keyed.process(
+        "pro",
+        TEXT,
+        (key, value, context) -> {
+          context.state("s");
+          context.wake(Instant.ofEpochMilli(1 << 20));
+        },
+        TEXT);
+    return topology;
+  }
+
+  @Test
+  void rows() {
+    Lab lab = new Lab(1, "in", "t");
+    lab.start(everyKind(), OnPoison.STOP);
+    lab.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
+    lab.broker(0).append("t", 0, "a", 0, TEXT.encode("v"));
+    lab.settle();
+
+    ReadState all =
+        new ReadState("stored", "", List.of(new ReadState.Range(new byte[0], new byte[0], 100)));
+    assertThat(
+            lab.broker(0).state(all).toCompletableFuture().join().pages().get(0).rows().stream()
+                .map(it ->
+                    shown(it.key()) + (it.value().length == 0 ? "" : " -> " + shown(it.value())))
+                .collect(Collectors.joining("\n")))
+        .isEqualTo(
+            """
+            [00]avg=a -> [0000000000000001]@[00000000000000]
+            [00]hop:[0001]a[0080000000000003e88000000000000000] -> [0000000000000001]
+            [00]hop@[80000000000003e8]a
+            [00]left-join-k--o:[0001]a[0080000000000001008000000000000000] -> a
+            [00]left-join-k--o:[0001]a[0280000000000001008000000000000000]
+            [00]left-join-k--o@[8000000000002bf9]a
+            [00]pro:[0001]a[0080000000000000008000000000000000] -> s
+            [00]pro:[0001]a[0180000000001000008000000000000000]
+            [00]pro@[8000000000100000]a
+            [00]ses:[0001]a[0080000000000001008000000000000100] -> [800402]a
+            [00]ses@[8000000000002bf9]a
+            [00]table-t=a -> v
+            [00]tra:[0001]a[0080000000000001008000000000000000] -> a
+            [00]tra:[0001]a[0180000000000001008000000000000000]
+            [00]tra@[8000000000002811]a\
+            """);
+  }
+
+  @Test
+  void whatBrokersCompareStepsWith() {
+    assertThat(
+            ((Graph) everyKind())
+                .compile(OnPoison.STOP).plan().steps().stream()
+                    .map(it -> it.name() + ": " + it.meaning())
+                    .collect(Collectors.joining("\n")))
+        .isEqualTo(
+            """
+            k: keys
+            table-t: table t
+            avg: average by k
+            hop: count by k in windows of PT1S, grace PT0S, when closed
+            ses: aggregate by k in sessions with gaps of PT1S, grace PT10S
+            tra: max by k in trailing windows of PT1S, grace PT10S
+            o: keys
+            left-join-k--o: left join within PT1S, grace PT10S and PT10S, of k and o
+            pro: processor by k\
+            """);
+  }
+
+  /** Letters and signs as they are, other bytes in hexadecimal, between brackets. */
+  private static String shown(byte[] bytes) {
+    StringBuilder text = new StringBuilder();
+    for (byte one : bytes) {
+      boolean plain = (one >= 'a' && one <= 'z') || "-=:@".indexOf(one) >= 0;
+      text.append(plain ? String.valueOf((char) one) : "[" + HexFormat.of().toHexDigits(one) + "]");
+    }
+    return text.toString().replace("][", "");
+  }
+}

@@ -1,0 +1,121 @@
+package io.escrowmq.streams;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What is refused while a topology is built, how it is described, and its formats. */
+final class TopologyTest {
+  private static final Format<String> TEXT = Format.text();
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final Topology topology = Topology.of("shop");
+  private final Stream<String> orders = topology.stream("orders", TEXT);
+
+  record Order(String shop, long cents, Instant at) {}
+
+  private static void refused(String why, Runnable step) {
+    assertThatThrownBy(step::run)
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(why);
+  }
+
+  @Test
+  void whatCannotWorkIsRefusedWithTheReason() {
+    Keyed<String, String> keyed = orders.keyBy("by-shop", it -> it, TEXT);
+    Table<Long, String> names = topology.table("names", Format.longs(), TEXT);
+    refused("1 to 48 letters", () -> Topology.of("my shop"));
+    refused("the name of a topic", () -> orders.to("a.b"));
+    refused("is read already", () -> topology.stream("orders", TEXT));
+    refused("two steps or stores with the name by-shop", () -> keyed.count("by-shop"));
+    refused("before keyBy", () -> keyed.count("counts").changes().timestamps(it -> Instant.EPOCH));
+    refused(
+        "different times",
+        () -> orders.timestamps(it -> Instant.EPOCH).keyBy("other", it -> it, TEXT));
+    refused("joined with themselves", () -> keyed.join(keyed, SECOND, (one, other) -> one, TEXT));
+    refused(
+        "two formats",
+        () ->
+            orders
+                .keyBy("by-json", it -> 1L, Format.json(Long.class))
+                .join(names, (one, other) -> one, TEXT));
+    refused("windows have their own", () -> keyed.grace(SECOND).window(Windows.tumbling(SECOND)));
+    refused(
+        "belongs to topology other",
+        () -> orders.merge(Topology.of("other").stream("orders", TEXT)));
+    refused("1 to 500 of them", () -> Windows.hopping(Duration.ofHours(1), SECOND));
+    refused("whole milliseconds", () -> Windows.session(Duration.ZERO));
+    refused("reads no topic", () -> TestStreams.of(Topology.of("empty")));
+  }
+
+  @Test
+  void itCannotBeChangedOnceItRuns() {
+    TestStreams.of(topology);
+    assertThatThrownBy(() -> orders.to("copy")).hasMessageContaining("has been started");
+  }
+
+  @Test
+  void itDescribesItselfAsTextAndAsADrawing() {
+    Table<String, String> names = topology.table("names", TEXT, TEXT);
+    orders.keyBy("by-shop", it -> it, TEXT).join(names, (order, name) -> name, TEXT).to("named");
+    assertThat(topology.describe())
+        .isEqualTo(
+            """
+            shop
+              1. from orders
+              2. table names
+              3. key by by-shop (of 1)
+              4. join (of 3 and 2)
+              5. to named
+
+            flowchart TD
+              n1["from orders"]
+              n2["table names"]
+              n3["key by by-shop"]
+              n1 --> n3
+              n4["join"]
+              n3 --> n4
+              n2 --> n4
+              n5["to named"]
+              n4 --> n5
+            """);
+  }
+
+  @Test
+  void jsonReadsWhatPeopleSaveAndGuessesNoAmount() {
+    Format<Order> json = Format.json(Order.class);
+    Order order = new Order("Köln", 5, Instant.parse("2026-01-01T10:00:00Z"));
+    String text =
+        "{\"shop\":\"Köln\",\r\n\"cents\":5,\"new\":true,\"at\":\"2026-01-01T11:00:00+01:00\"}\r\n";
+    assertThat(
+            List.of(
+                json.encode(order),
+                text.getBytes(UTF_8),
+                ("\uFEFF" + text).getBytes(UTF_8),
+                text.getBytes(StandardCharsets.UTF_16)))
+        .allSatisfy(bytes -> assertThat(json.decode(bytes)).isEqualTo(order));
+    for (String unclear :
+        List.of(
+            "{\"cents\":1.5}",
+            "{\"cents\":null}",
+            "{\"shop\":\"x\"}",
+            "{\"cents\":1} {\"cents\":2}")) {
+      assertThatThrownBy(() -> json.decode(unclear.getBytes(UTF_8)), unclear)
+          .isInstanceOf(RuntimeException.class);
+    }
+  }
+
+  @Test
+  void textIsUtf8OrRefused() {
+    assertThat(TEXT.decode("\uFEFFKöln \uFFFD".getBytes(UTF_8))).isEqualTo("Köln \uFFFD");
+    assertThat(Format.longs().decode("\uFEFF-12\r\n".getBytes(UTF_8))).isEqualTo(-12);
+    refused("no UTF-8", () -> TEXT.decode("Köln".getBytes(StandardCharsets.ISO_8859_1)));
+    refused("perhaps UTF-16", () -> TEXT.decode("Bonn".getBytes(StandardCharsets.UTF_16)));
+  }
+}

@@ -1,0 +1,62 @@
+package io.escrowmq.crash;
+
+import io.escrowmq.streams.Format;
+import io.escrowmq.streams.Keyed;
+import io.escrowmq.streams.Streams;
+import io.escrowmq.streams.Topology;
+import io.escrowmq.streams.Windows;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+
+/** An instance of the campaign's application, until its input ends. */
+final class StreamsMain {
+  static final String EVENTS = "stream-events";
+  static final String COUNTED = "stream-counted";
+  static final String WINDOWS = "stream-windows";
+  static final Duration LEASE = Duration.ofSeconds(1);
+
+  /** An event is "key second", and so many seconds are a window. */
+  static final int WINDOW_SECONDS = 10;
+
+  private StreamsMain() {}
+
+  /** Each count of each key once; and each window's count once, summed up by a second key. */
+  static Topology topology() {
+    Topology topology = Topology.of("campaign");
+    Format<String> text = Format.text();
+    Keyed<String, String> keyed =
+        topology.stream(EVENTS, text)
+            .timestamps(
+                it -> Instant.ofEpochSecond(Long.parseLong(it.substring(it.indexOf(' ') + 1))))
+            .keyBy("by-key", it -> it.substring(0, it.indexOf(' ')), text);
+    keyed.count("counts").changes((key, count) -> key + " " + count, text).to(COUNTED);
+    Windows windows = Windows.tumbling(Duration.ofSeconds(WINDOW_SECONDS)).grace(Duration.ZERO);
+    keyed
+        .window(windows)
+        .whenClosed()
+        .count("per-key")
+        .changes()
+        .keyBy("by-parity", count -> count % 2, Format.longs())
+        .window(windows)
+        .whenClosed()
+        .sum("per-parity", count -> count)
+        .changes(
+            (window, sum) -> window.start().getEpochSecond() + " " + window.key() + " " + sum, text)
+        .to(WINDOWS);
+    return topology;
+  }
+
+  public static void main(String[] arguments) throws IOException {
+    // With so little memory, state is read from the broker all the time. No queue is ever idle.
+    try (Streams _ =
+        Streams.connect(arguments[0])
+            .lease(LEASE)
+            .memory(20_000)
+            .idleAfter(Duration.ofDays(1))
+            .start(topology())) {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+}
