@@ -919,6 +919,12 @@
       </build>
     </profile>
     <profile>
+      <id>kafka</id>
+      <modules>
+        <module>benchmarks/kafka</module>
+      </modules>
+    </profile>
+    <profile>
       <id>seata</id>
       <modules>
         <module>benchmarks/seata/server</module>

@@ -6,6 +6,7 @@ import io.escrowmq.benchmarks.engines.JdbcSoak;
 import io.escrowmq.benchmarks.engines.RocksDbBenchmark;
 import io.escrowmq.benchmarks.growth.GrowthBenchmark;
 import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.streams.StreamsBenchmark;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ public final class Bench {
         spring   what the Spring template adds to the official client, and an application's first messages
         saga     sagas of three steps in PostgreSQL, in turns with those of Seata, whose server listens on all addresses meanwhile;
                  then a restart with many open sagas (only that with --turns 0)
+        streams  the streams library, then Kafka Streams, exactly once: events a second, latency, and the first result after a kill
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
         growth   how time, CPU and memory of the server grow with what it has; exits with 1 if anything grows too fast
         start    server start to first accepted message, fresh and after SIGKILL with a filled log
@@ -59,6 +61,22 @@ public final class Bench {
         --log-gb N           start: size of the log before the SIGKILL (default 10)
         --secured yes        client, transactions, delay: our server asks its clients who they are, and they sign
         --durability LEVEL   client, transactions, delay, light, http: durable (default) or written
+
+      options of streams; the first four take lists with commas, and all of the list by default:
+        --what PARTS         backlog, latency, kill
+        --topology NAMES     stateless, count, windowed (latency: only count by default; kill: always count)
+        --durability LEVELS  durable, written
+        --side NAMES         escrowmq, kafka
+        --events N           in the backlog (default 2000000)
+        --keys N             backlog, latency: how many are counted (default 10000)
+        --state-keys N       kill: the same (default 1000000)
+        --rate N             latency, kill: events a second (default 1000)
+        --queues N           of each topic (default 4)
+        --warm-seconds N     before each measurement (default 8; latency: half of it)
+        --rekey yes          inputs have other keys than those that are counted
+        --keep yes           leaves data and logs, as a run that fails does
+        --app-flags 'A B'    further JVM flags of our application; --server-flags: of our server
+        --set 'K=V K=V'      settings of our server; --kafka-set: of Kafka Streams; --kafka-broker-set: of its broker
       """;
 
   private Bench() {}
@@ -115,6 +133,7 @@ public final class Bench {
     all.put("outbox", () -> new OutboxBenchmark(setup).run());
     all.put("spring", () -> new SpringBenchmark(setup).run());
     all.put("saga", () -> new SagaBenchmark(setup).run());
+    all.put("streams", () -> streams(setup));
     all.put("client", () -> new ClientBenchmark(setup).run());
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
     all.put("transactions", () -> new TransactionBenchmark(setup).run());
@@ -140,6 +159,18 @@ public final class Bench {
     if (!benchmark.run()) {
       System.exit(1);
     }
+  }
+
+  private static void streams(Setup setup) throws Exception {
+    StreamsBenchmark benchmark;
+    try {
+      benchmark = new StreamsBenchmark(setup);
+    } catch (IllegalArgumentException e) {
+      System.err.println(e.getMessage() + "; try ./mq bench --help");
+      System.exit(2);
+      return;
+    }
+    benchmark.run();
   }
 
   private static void engine(Setup setup) throws Exception {

@@ -1,0 +1,34 @@
+package io.escrowmq.benchmarks.kafka;
+
+import java.io.OutputStream;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
+import kafka.tools.StorageTool;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+
+/** Formats a new directory and runs a broker on it, until the input of the process ends. */
+public final class KafkaBroker {
+  static final String STARTED = "the broker has started";
+
+  private KafkaBroker() {}
+
+  /** Takes the file with the settings. */
+  @SuppressWarnings("CatchAndPrintStackTrace") // Its error stream is its log.
+  public static void main(String[] arguments) {
+    try {
+      String[] format = {"format", "--cluster-id=" + Uuid.randomUuid(), "--config", arguments[0]};
+      if (StorageTool.execute(format, System.out) == 0) {
+        KafkaConfig settings = KafkaConfig.fromProps(Utils.loadProps(arguments[0]));
+        new KafkaRaftServer(settings, Time.SYSTEM).startup();
+        System.out.println(STARTED);
+        System.in.transferTo(OutputStream.nullOutputStream());
+      }
+    } catch (Exception | LinkageError e) {
+      e.printStackTrace();
+    } finally {
+      Runtime.getRuntime().halt(1);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.escrowmq.benchmarks.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.benchmarks.streams.shared.Job;
+import io.escrowmq.benchmarks.streams.shared.Results;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/** A thread that reads the results of a job. It is in no group, which spares Kafka some work. */
+final class KafkaReader implements AutoCloseable {
+  private static final Duration LOOK = Duration.ofMillis(100);
+
+  private final Thread thread;
+  private volatile boolean closed;
+
+  KafkaReader(Map<String, Object> settings, Job job, int partitions, Results results) {
+    KafkaConsumer<byte[], byte[]> consumer =
+        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    List<TopicPartition> all =
+        IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(job.output(), i)).toList();
+    consumer.assign(all);
+    // Connects now, not in the measured time.
+    all.forEach(consumer::position);
+    this.thread = Thread.ofPlatform().daemon().start(() -> read(consumer, job.shape(), results));
+  }
+
+  private void read(KafkaConsumer<byte[], byte[]> consumer, Job.Shape shape, Results results) {
+    try (consumer) {
+      while (!closed) {
+        consumer.poll(LOOK).forEach(result -> tell(shape, result, results));
+      }
+    } catch (RuntimeException e) {
+      results.failed(e);
+    }
+  }
+
+  private static void tell(
+      Job.Shape shape, ConsumerRecord<byte[], byte[]> result, Results results) {
+    byte[] key = result.key();
+    switch (shape) {
+      case STATELESS -> results.fee(result.value());
+      case COUNT -> results.count(new String(key, UTF_8), Results.NO_WINDOW, last(result.value()));
+      case WINDOWED ->
+          results.count(
+              new String(key, 0, key.length - Long.BYTES, UTF_8), last(key), last(result.value()));
+    }
+  }
+
+  /** The number at the end: a count, or the start of a window behind its key. */
+  private static long last(byte[] bytes) {
+    return ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES);
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    closed = true;
+    thread.join();
+  }
+}

@@ -1,0 +1,97 @@
+package io.escrowmq.benchmarks.streams;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.benchmarks.streams.shared.Application;
+import io.escrowmq.benchmarks.streams.shared.Conditions;
+import io.escrowmq.benchmarks.streams.shared.Job;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** A JVM that runs one job after the other. For one thread. */
+final class ApplicationProcess implements AutoCloseable {
+  /** For anything that should happen at once. */
+  static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private static final long LOOK_MS = 200;
+
+  private final Path log;
+  private final Process process;
+  private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
+
+  ApplicationProcess(List<String> arguments, Path log) throws IOException {
+    List<String> command = new ArrayList<>(List.of(Conditions.java()));
+    command.addAll(arguments);
+    this.log = log;
+    this.process =
+        new ProcessBuilder(command)
+            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .start();
+    Thread.ofPlatform().daemon().start(() -> process.inputReader(UTF_8).lines().forEach(said::add));
+  }
+
+  ProcessHandle handle() {
+    return process.toHandle();
+  }
+
+  void start(Job job) throws IOException {
+    tell(job.line());
+  }
+
+  /** Returns when the job has taken its first event. */
+  void awaitBegin() throws InterruptedException {
+    await(Application.BEGUN);
+  }
+
+  void stop() throws IOException, InterruptedException {
+    tell("stop");
+    await(Application.STOPPED);
+  }
+
+  private void tell(String line) throws IOException {
+    process.outputWriter(UTF_8).write(line + "\n");
+    process.outputWriter(UTF_8).flush();
+  }
+
+  private void await(String line) throws InterruptedException {
+    long sinceNanos = System.nanoTime();
+    while (!line.equals(said.poll(LOOK_MS, TimeUnit.MILLISECONDS))) {
+      requireHope(sinceNanos, "'" + line + "'");
+    }
+  }
+
+  /** Fails if the process has ended, or if something has been awaited for too long. */
+  void requireHope(long sinceNanos, String awaited) {
+    if (!process.isAlive()) {
+      throw new IllegalStateException("the application has ended; see " + log);
+    }
+    if (System.nanoTime() - sinceNanos > PATIENCE.toNanos()) {
+      throw new IllegalStateException(
+          "waited " + PATIENCE.toSeconds() + " s in vain for " + awaited + "; see " + log);
+    }
+  }
+
+  /** SIGKILL; returns when the process is gone. */
+  void kill() {
+    // Not through the process, which would close the stream that is being read.
+    process.toHandle().destroyForcibly();
+    process.onExit().join();
+  }
+
+  /** Lets it end by itself, so that a flight recording is written. */
+  @Override
+  public void close() throws IOException, InterruptedException {
+    try {
+      process.getOutputStream().close();
+      process.waitFor(PATIENCE);
+    } finally {
+      kill();
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.escrowmq.benchmarks.streams;
+
+import io.escrowmq.benchmarks.streams.shared.Application;
+import io.escrowmq.benchmarks.streams.shared.Job;
+import io.escrowmq.benchmarks.streams.shared.Payment;
+import io.escrowmq.streams.Format;
+import io.escrowmq.streams.Stream;
+import io.escrowmq.streams.Streams;
+import io.escrowmq.streams.Topology;
+import io.escrowmq.streams.Windows;
+import java.time.Instant;
+import java.util.function.Function;
+
+/** The three topologies on the streams library, with its usual settings. */
+public final class EscrowApplication {
+  private EscrowApplication() {}
+
+  /** Takes the address of the name server. */
+  public static void main(String[] arguments) {
+    Application.serve((job, parser) -> Streams.connect(arguments[0]).start(topology(job, parser)));
+  }
+
+  private static Topology topology(Job job, Function<byte[], Payment> parser) {
+    Topology topology = Topology.of(job.name());
+    Stream<Payment> payments = topology.stream(job.input(), Format.of(Payment::json, parser));
+    switch (job.shape()) {
+      case STATELESS ->
+          payments
+              .filter(Payment::costsFee)
+              .map(Payment::fee, Format.of(Payment.Fee::json, Payment.Fee::parse))
+              .to(job.output());
+      case COUNT ->
+          payments.keyBy("by-card", Payment::card, Format.text()).count("counts").to(job.output());
+      case WINDOWED ->
+          payments
+              .timestamps(payment -> Instant.ofEpochMilli(payment.atMs()))
+              .keyBy("by-card", Payment::card, Format.text())
+              .window(Windows.tumbling(Job.WINDOW).grace(job.grace()))
+              .count("counts")
+              .to(job.output());
+    }
+    return topology;
+  }
+}

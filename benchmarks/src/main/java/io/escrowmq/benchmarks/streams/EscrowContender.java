@@ -1,0 +1,177 @@
+package io.escrowmq.benchmarks.streams;
+
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.streams.shared.Conditions;
+import io.escrowmq.benchmarks.streams.shared.Contender;
+import io.escrowmq.benchmarks.streams.shared.Job;
+import io.escrowmq.benchmarks.streams.shared.Results;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Subscription;
+import io.escrowmq.server.process.ServerProcess;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** Our side: a server, and the light client. */
+final class EscrowContender implements Contender {
+  private static final String LIBRARIES =
+      "escrowmq-(stream|light)|jackson-(core|databind|annotations)|slf4j-api|logback-";
+  private static final int READ_TOGETHER = 1_024;
+
+  private final Conditions conditions;
+  private final List<String> settings = new ArrayList<>();
+  private final ServerProcess server;
+  private final EscrowClient client;
+
+  /** By their text in a key, which is slow to parse. */
+  private final Map<String, Long> windowStarts = new ConcurrentHashMap<>();
+
+  record Starter() implements Provider {
+    @Override
+    public String name() {
+      return "EscrowMQ";
+    }
+
+    @Override
+    public Contender start(Conditions conditions) {
+      return new EscrowContender(conditions);
+    }
+  }
+
+  private EscrowContender(Conditions conditions) {
+    this.conditions = conditions;
+    settings.add("storage.durability=" + (conditions.synced() ? "durable" : "written"));
+    settings.addAll(conditions.words("set"));
+    List<String> flags = flags("server-flags");
+    // The server has its own configuration of logs.
+    flags.removeIf(flag -> flag.startsWith("-Dlogback."));
+    this.server =
+        Setup.server(
+            conditions.folder().resolve("server"),
+            flags,
+            settings.stream().map(setting -> "--escrowmq." + setting).toList());
+    this.client = EscrowClient.at(server.nameServer()).timeout(Duration.ofMinutes(1)).start();
+  }
+
+  private List<String> flags(String option) {
+    List<String> flags = new ArrayList<>(conditions.flags());
+    flags.addAll(conditions.words(option));
+    return flags;
+  }
+
+  @Override
+  public List<String> settings() {
+    return List.of(
+        "server: " + withFlags(String.join(" ", settings), "server-flags"),
+        "application: " + withFlags("the usual settings", "app-flags"));
+  }
+
+  private String withFlags(String text, String option) {
+    return (text + " " + String.join(" ", conditions.words(option))).strip();
+  }
+
+  @Override
+  public ProcessHandle server() {
+    return ProcessHandle.of(server.pid())
+        .orElseThrow(() -> new IllegalStateException("the server has ended: " + server.logTail()));
+  }
+
+  @Override
+  public List<String> application() {
+    List<String> arguments = flags("app-flags");
+    arguments.addAll(
+        List.of(
+            "-cp",
+            Conditions.classPath(EscrowApplication.class, LIBRARIES),
+            EscrowApplication.class.getName(),
+            server.nameServer()));
+    return arguments;
+  }
+
+  @Override
+  public void createTopic(String topic) {
+    String json = "{\"name\":\"" + topic + "\",\"queues\":" + conditions.queues() + "}";
+    String answer = server.ask("POST", "/api/v1/topics", json);
+    if (!answer.contains("\"name\":\"" + topic + "\"")) {
+      throw new IllegalStateException("the server does not create " + json + ": " + answer);
+    }
+  }
+
+  @Override
+  public void sendAll(String topic, List<Message> messages) {
+    client
+        .sendEach(messages.stream().map(message -> outgoing(topic, message)).toList())
+        .forEach(CompletableFuture::join);
+  }
+
+  @Override
+  public void send(String topic, Message message, Consumer<Throwable> failed) {
+    var _ =
+        client
+            .sendAsync(outgoing(topic, message))
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                failed.accept(failure);
+              }
+            });
+  }
+
+  private static Outgoing outgoing(String topic, Message message) {
+    return Outgoing.to(topic, message.body()).orderedBy(message.key());
+  }
+
+  @Override
+  public AutoCloseable read(Job job, Results results) {
+    Subscription subscription =
+        client.listen(
+            Listening.to(job.output(), job.name() + "-reader").byQueue().ordered().concurrency(1),
+            READ_TOGETHER,
+            messages -> {
+              try {
+                messages.forEach(message -> tell(job.shape(), message, results));
+              } catch (RuntimeException e) {
+                results.failed(e);
+              }
+            });
+    if (!subscription.awaitStart(ApplicationProcess.PATIENCE)) {
+      throw new IllegalStateException(job.output() + " cannot be read: " + subscription.trouble());
+    }
+    return subscription;
+  }
+
+  private void tell(Job.Shape shape, Received message, Results results) {
+    if (shape == Job.Shape.STATELESS) {
+      results.fee(message.body());
+      return;
+    }
+    String key = message.orderingKey().orElseThrow();
+    long count = Long.parseLong(message.text());
+    if (shape == Job.Shape.COUNT) {
+      results.count(key, Results.NO_WINDOW, count);
+      return;
+    }
+    int slash = key.indexOf('/');
+    long startMs =
+        windowStarts.computeIfAbsent(
+            key.substring(slash + 1, key.lastIndexOf('/')),
+            start -> Instant.parse(start).toEpochMilli());
+    results.count(key.substring(0, slash), startMs, count);
+  }
+
+  /** Gracefully, so that a flight recording is written. */
+  @Override
+  public void close() {
+    try (server) {
+      client.close();
+      server.stop();
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.escrowmq.benchmarks.streams;
+
+import io.escrowmq.benchmarks.streams.shared.Contender;
+import io.escrowmq.benchmarks.streams.shared.Job;
+import io.escrowmq.benchmarks.streams.shared.Payment;
+import java.util.SplittableRandom;
+
+/**
+ * The events, each a function of its number. The first ones have a card each; the others take one
+ * of these by chance.
+ *
+ * @param firstMs the event time of the first one: the start of a window
+ * @param rekey whether messages have their number as key, instead of their card
+ */
+record Payments(int cards, long firstMs, boolean rekey) {
+  /** In event time. */
+  static final int PER_MS = 10;
+
+  private static final String CARD = "card-";
+  private static final int SHOPS = 1_000;
+  private static final int MOST_CENTS = 10_000;
+
+  Payment get(int number) {
+    SplittableRandom random = new SplittableRandom(number);
+    int card = number < cards ? number : random.nextInt(cards);
+    return new Payment(
+        number,
+        CARD + card,
+        "shop-" + random.nextInt(SHOPS),
+        random.nextInt(MOST_CENTS),
+        firstMs + number / PER_MS);
+  }
+
+  Contender.Message message(int number) {
+    Payment payment = get(number);
+    return new Contender.Message(rekey ? "payment-" + number : payment.card(), payment);
+  }
+
+  /** Counted from 0. */
+  int window(long timeMs) {
+    return Math.toIntExact((timeMs - firstMs) / Job.WINDOW.toMillis());
+  }
+
+  static int numberOf(String card) {
+    return Integer.parseInt(card, CARD.length(), card.length(), 10);
+  }
+}

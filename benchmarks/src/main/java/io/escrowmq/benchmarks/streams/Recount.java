@@ -1,0 +1,175 @@
+package io.escrowmq.benchmarks.streams;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.benchmarks.streams.shared.Job;
+import io.escrowmq.benchmarks.streams.shared.Payment;
+import io.escrowmq.benchmarks.streams.shared.Results;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares results with the events that were sent. A cell is what has one count: a card, a card in
+ * a window, or a payment with its one fee. Every result has to raise its cell, and never beyond the
+ * number of its events. Thread-safe.
+ */
+final class Recount implements Results {
+  private static final int ID_AT = "{\"id\":".length();
+
+  private final Payments payments;
+  private final Job.Shape shape;
+  private final int[] expected;
+  private final int[] seen;
+  private final int[] feeHashes;
+  private final Map<Integer, Queue<Awaited>> awaited = new HashMap<>();
+  private long missing;
+  private long results;
+  private @Nullable Throwable failure;
+
+  private record Awaited(int count, LongConsumer readAtNanos) {}
+
+  /** Events have numbers below {@code mostEvents}. */
+  Recount(Payments payments, Job.Shape shape, int mostEvents) {
+    this.payments = payments;
+    this.shape = shape;
+    int cells =
+        switch (shape) {
+          case STATELESS -> mostEvents;
+          case COUNT -> payments.cards();
+          case WINDOWED ->
+              Math.multiplyExact(
+                  payments.cards(), payments.window(payments.get(mostEvents).atMs()) + 1);
+        };
+    this.expected = new int[cells];
+    this.seen = new int[cells];
+    this.feeHashes = new int[shape == Job.Shape.STATELESS ? cells : 0];
+  }
+
+  /** So many events from the first one on are in the input. */
+  synchronized Recount expectFirst(int events) {
+    for (int number = 0; number < events; number++) {
+      add(payments.get(number));
+    }
+    return this;
+  }
+
+  /** An event is about to be sent. Tells when a result includes it, unless it is filtered out. */
+  synchronized void expect(int number, LongConsumer readAtNanos) {
+    int cell = add(payments.get(number));
+    if (cell >= 0) {
+      awaited
+          .computeIfAbsent(cell, _ -> new ArrayDeque<>())
+          .add(new Awaited(expected[cell], readAtNanos));
+    }
+  }
+
+  /** Its cell; negative if it has no result. */
+  private int add(Payment payment) {
+    int cell;
+    if (shape != Job.Shape.STATELESS) {
+      cell = cellOf(payment.card(), payment.atMs());
+    } else if (payment.costsFee()) {
+      cell = (int) payment.id();
+      feeHashes[cell] = Arrays.hashCode(payment.fee().json());
+    } else {
+      return -1;
+    }
+    expected[cell]++;
+    missing++;
+    return cell;
+  }
+
+  private int cellOf(String card, long timeMs) {
+    int window = shape == Job.Shape.WINDOWED ? payments.window(timeMs) : 0;
+    return window * payments.cards() + Payments.numberOf(card);
+  }
+
+  /** Parses only the id: this process shares the cores with those that it measures. */
+  @Override
+  public synchronized void fee(byte[] json) {
+    int id = 0;
+    for (int at = ID_AT; at < json.length && json[at] != ','; at++) {
+      id = id * 10 + json[at] - '0';
+    }
+    if (id < 0 || id >= feeHashes.length || feeHashes[id] != Arrays.hashCode(json)) {
+      wrong("no payment has the fee " + new String(json, UTF_8));
+    } else if (!raise(id, 1)) {
+      wrong("a fee came twice: " + new String(json, UTF_8));
+    }
+  }
+
+  @Override
+  public synchronized void count(String card, long windowStartMs, long count) {
+    int cell = cellOf(card, windowStartMs);
+    if (cell < 0 || cell >= seen.length) {
+      wrong(card + " has no events in the window at " + windowStartMs);
+    } else if (!raise(cell, count)) {
+      wrong(
+          card
+              + " has the count "
+              + count
+              + " after "
+              + seen[cell]
+              + ", and "
+              + expected[cell]
+              + " events");
+    }
+  }
+
+  private boolean raise(int cell, long count) {
+    if (count <= seen[cell] || count > expected[cell]) {
+      return false;
+    }
+    missing -= count - seen[cell];
+    seen[cell] = (int) count;
+    results++;
+    Queue<Awaited> waiting = awaited.isEmpty() ? null : awaited.get(cell);
+    while (waiting != null && !waiting.isEmpty() && waiting.element().count() <= count) {
+      waiting.remove().readAtNanos().accept(System.nanoTime());
+    }
+    if (missing == 0) {
+      notifyAll();
+    }
+    return true;
+  }
+
+  private void wrong(String what) {
+    failed(new IllegalStateException("wrong result: " + what));
+  }
+
+  @Override
+  public synchronized void failed(Throwable cause) {
+    if (failure == null) {
+      failure = cause;
+      notifyAll();
+    }
+  }
+
+  /**
+   * Waits until the results include all events, or the time is up.
+   *
+   * @return how many they do not include
+   * @throws IllegalStateException if one was wrong
+   */
+  synchronized long await(Duration most) throws InterruptedException {
+    long deadline = System.nanoTime() + most.toNanos();
+    while (missing > 0 && failure == null && deadline - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+    }
+    if (failure != null) {
+      throw new IllegalStateException(failure.getMessage(), failure);
+    }
+    return missing;
+  }
+
+  synchronized long results() {
+    return results;
+  }
+}

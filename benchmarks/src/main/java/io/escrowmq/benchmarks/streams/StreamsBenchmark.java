@@ -1,0 +1,212 @@
+package io.escrowmq.benchmarks.streams;
+
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.benchmarks.harness.Stores;
+import io.escrowmq.benchmarks.streams.Measurements.Figure;
+import io.escrowmq.benchmarks.streams.shared.Conditions;
+import io.escrowmq.benchmarks.streams.shared.Contender;
+import io.escrowmq.benchmarks.streams.shared.Job;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.ServiceLoader;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Measures one side after the other, each with a server of its own, and prints both. */
+public final class StreamsBenchmark {
+  private static final String LOGGING_PROPERTY = "logback.configurationFile";
+  private static final String LOGGING =
+      """
+      <configuration>
+        <appender name="errors" class="ch.qos.logback.core.ConsoleAppender">
+          <target>System.err</target>
+          <encoder><pattern>%d %level [%thread] %logger{0}: %msg%n</pattern></encoder>
+        </appender>
+        <root level="${escrowmq.bench.log:-WARN}"><appender-ref ref="errors"/></root>
+      </configuration>
+      """;
+
+  private final Setup setup;
+  private final List<String> sides;
+  private final List<String> durabilities;
+  private final List<String> parts;
+  private final List<String> topologies;
+  private final Measurements.Sizes sizes;
+
+  /**
+   * Reads the options.
+   *
+   * @throws IllegalArgumentException if one is wrong
+   */
+  public StreamsBenchmark(Setup setup) {
+    this.setup = setup;
+    this.sides = chosen("side", "escrowmq", "kafka");
+    this.durabilities = chosen("durability", "durable", "written");
+    this.parts = chosen("what", "backlog", "latency", "kill");
+    this.topologies = chosen("topology", "stateless", "count", "windowed");
+    // In the past, but not so far that a server deletes results for their age.
+    Instant first = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(2));
+    boolean rekey = chosen("rekey", "no", "yes").equals(List.of("yes"));
+    this.sizes =
+        new Measurements.Sizes(
+            new Payments(atLeast(1, "keys", 10_000), first.toEpochMilli(), rekey),
+            atLeast(100, "events", 2_000_000),
+            atLeast(1, "state-keys", 1_000_000),
+            atLeast(1, "rate", 1_000),
+            Duration.ofSeconds(atLeast(0, "warm-seconds", 8)),
+            Duration.ofSeconds(atLeast(1, "seconds", 8)));
+  }
+
+  private List<String> chosen(String option, String... all) {
+    List<String> chosen = List.of(setup.option(option, String.join(",", all)).split(",", -1));
+    if (!List.of(all).containsAll(chosen)) {
+      throw new IllegalArgumentException("--" + option + " takes " + String.join(", ", all));
+    }
+    return Stream.of(all).filter(chosen::contains).toList();
+  }
+
+  private int atLeast(int least, String option, int usual) {
+    String text = setup.option(option, Integer.toString(usual));
+    if (!text.matches("[0-9]{1,9}") || Integer.parseInt(text) < least) {
+      throw new IllegalArgumentException("--" + option + " takes a number from " + least + " on");
+    }
+    return Integer.parseInt(text);
+  }
+
+  /** Fails if a result is wrong or missing, and then leaves the logs. */
+  public void run() throws Exception {
+    Path logging = Files.writeString(setup.directory().resolve("streams-logback.xml"), LOGGING);
+    System.setProperty(LOGGING_PROPERTY, logging.toString());
+    List<Contender.Provider> providers = new ArrayList<>();
+    for (String side : sides) {
+      providers.add(side.equals("kafka") ? kafka() : new EscrowContender.Starter());
+    }
+    describe();
+    for (String durability : durabilities) {
+      List<Map<String, Double>> figures = new ArrayList<>();
+      for (Contender.Provider provider : providers) {
+        setup.print("%n%s, %s%n", provider.name(), durability);
+        figures.add(measure(provider, durability.equals("durable")));
+      }
+      if (figures.size() == 2) {
+        setup.print(
+            "%n%-54s %12s %20s %7s%n",
+            durability, providers.getFirst().name(), providers.getLast().name(), "ratio");
+        compare(figures.getFirst(), figures.getLast());
+      }
+    }
+  }
+
+  /** Its module is built only for this command, so it is not on the class path. */
+  private static Contender.Provider kafka() throws IOException {
+    Path built = Path.of(System.getProperty("escrowmq.kafka", "benchmarks/kafka"), "target");
+    if (!Files.isDirectory(built.resolve("lib"))) {
+      throw new IOException(
+          "Kafka is not in " + built + "; ./mq bench streams fetches it, or say --side escrowmq");
+    }
+    List<URL> path = new ArrayList<>(List.of(built.resolve("classes").toUri().toURL()));
+    try (Stream<Path> jars = Files.list(built.resolve("lib"))) {
+      for (Path jar : jars.toList()) {
+        path.add(jar.toUri().toURL());
+      }
+    }
+    ClassLoader loader =
+        new URLClassLoader(path.toArray(URL[]::new), StreamsBenchmark.class.getClassLoader());
+    // Kafka's clients look for their own classes there.
+    Thread.currentThread().setContextClassLoader(loader);
+    return ServiceLoader.load(Contender.Provider.class, loader).findFirst().orElseThrow();
+  }
+
+  private void describe() {
+    setup.print(
+        """
+        applications have the same flags; topics have %d queues; inputs are keyed by %s
+        events: JSON of about %d bytes, %d keys; backlog: %d; latency and kill: %d a second; kill: %d keys
+        windows: %d s, with %d events; warm-up %d s, measured at least %d s
+        """,
+        queues(),
+        sizes.payments().rekey() ? "their number, so both sides re-key" : "the counted key",
+        sizes.payments().get(sizes.events() - 1).json().length,
+        sizes.payments().cards(),
+        sizes.events(),
+        sizes.rate(),
+        sizes.stateKeys(),
+        Job.WINDOW.toSeconds(),
+        Job.WINDOW.toMillis() * Payments.PER_MS,
+        sizes.warming().toSeconds(),
+        sizes.length().toSeconds());
+  }
+
+  private int queues() {
+    return atLeast(1, "queues", 4);
+  }
+
+  private Map<String, Double> measure(Contender.Provider provider, boolean synced)
+      throws Exception {
+    Path folder = Files.createDirectories(setup.folder("streams"));
+    List<String> flags = ServerFlags.broker();
+    flags.add("-Djava.io.tmpdir=" + folder);
+    flags.add("-D" + LOGGING_PROPERTY + "=" + System.getProperty(LOGGING_PROPERTY));
+    Conditions conditions = new Conditions(folder, synced, queues(), flags, setup.options());
+    Map<String, Double> all = new LinkedHashMap<>();
+    try (Contender side = provider.start(conditions)) {
+      side.settings().forEach(line -> setup.print("  %s%n", line));
+      Measurements measurements = new Measurements(side, sizes, folder.resolve("application.log"));
+      for (String topology : parts.contains("backlog") ? topologies : List.<String>of()) {
+        note("backlog, " + topology, measurements.backlog(shape(topology)), all);
+      }
+      for (String topology : parts.contains("latency") ? pacedTopologies() : List.<String>of()) {
+        note("latency, " + topology, measurements.latency(shape(topology)), all);
+      }
+      if (parts.contains("kill")) {
+        note("kill, count", measurements.kill(), all);
+      }
+    }
+    if (!setup.option("keep", "no").equals("yes")) {
+      Path _ = Stores.fresh(folder);
+    }
+    return all;
+  }
+
+  private List<String> pacedTopologies() {
+    return setup.options().containsKey("topology") ? topologies : List.of("count");
+  }
+
+  private static Job.Shape shape(String topology) {
+    return Job.Shape.valueOf(topology.toUpperCase(Locale.ROOT));
+  }
+
+  private void note(String title, List<Figure> figures, Map<String, Double> all) {
+    figures.forEach(figure -> all.put(title + ": " + figure.what(), figure.value()));
+    setup.print(
+        "%s: %s%n",
+        title,
+        figures.stream()
+            .map(figure -> figure.what() + " " + number(figure.value()))
+            .collect(Collectors.joining("; ")));
+  }
+
+  private void compare(Map<String, Double> ours, Map<String, Double> theirs) {
+    ours.forEach((what, value) -> {
+      double other = Objects.requireNonNull(theirs.get(what));
+      setup.print("%-54s %12s %20s %7.2f%n", what, number(value), number(other), value / other);
+    });
+  }
+
+  private static String number(double value) {
+    return Setup.format(value < 100 ? "%.2f" : "%,.0f", value);
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * {@code ./mq bench streams}: the streams library beside Kafka Streams, whose side is in {@code
+ * benchmarks/kafka}. Start at {@link io.escrowmq.benchmarks.streams.StreamsBenchmark}.
+ */
+@NullMarked
+package io.escrowmq.benchmarks.streams;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,56 @@
+package io.escrowmq.benchmarks.streams.shared;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * The main loop of an application's process. A line of its input starts a job, the next line stops
+ * it, and the end of the input ends the process.
+ */
+public final class Application {
+  /** It prints this when a job takes its first event. */
+  public static final String BEGUN = "job begun";
+
+  public static final String STOPPED = "job stopped";
+
+  private Application() {}
+
+  /** Starts a job, which has to read its events with the given function. */
+  @FunctionalInterface
+  public interface Starter {
+    AutoCloseable start(Job job, Function<byte[], Payment> parser) throws Exception;
+  }
+
+  /** Never returns. */
+  @SuppressWarnings("CatchAndPrintStackTrace") // Its error stream is its log.
+  public static void serve(Starter starter) {
+    int status = 1;
+    try (BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
+      for (String line = orders.readLine(); line != null; line = orders.readLine()) {
+        try (AutoCloseable _ = starter.start(Job.parse(line), parser())) {
+          String _ = orders.readLine();
+        }
+        System.out.println(STOPPED);
+      }
+      status = 0;
+    } catch (Exception | LinkageError e) {
+      e.printStackTrace();
+    } finally {
+      System.exit(status);
+    }
+  }
+
+  private static Function<byte[], Payment> parser() {
+    AtomicBoolean begun = new AtomicBoolean();
+    return json -> {
+      if (!begun.get() && !begun.getAndSet(true)) {
+        System.out.println(BEGUN);
+      }
+      return Payment.parse(json);
+    };
+  }
+}

@@ -1,0 +1,56 @@
+package io.escrowmq.benchmarks.streams.shared;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What is the same for both sides.
+ *
+ * @param folder for all files of one side
+ * @param synced whether the server syncs before it acknowledges
+ * @param queues of every topic
+ * @param flags of the JVMs of server and application
+ * @param options of the command, without their dashes
+ */
+public record Conditions(
+    Path folder, boolean synced, int queues, List<String> flags, Map<String, String> options) {
+
+  /** What is separated by spaces in an option. */
+  public List<String> words(String option) {
+    return Stream.of(options.getOrDefault(option, "").split(" "))
+        .filter(word -> !word.isEmpty())
+        .toList();
+  }
+
+  public static String java() {
+    return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+  }
+
+  /**
+   * The classes of a module with some of its libraries: each further jar delays a start.
+   *
+   * @param member a class of the module
+   * @param libraries a regular expression for the beginnings of their names
+   */
+  public static String classPath(Class<?> member, String libraries) {
+    String location = member.getProtectionDomain().getCodeSource().getLocation().toString();
+    Path built = Path.of(URI.create(location));
+    try (Stream<Path> jars = Files.list(built.resolveSibling("lib"))) {
+      return Stream.concat(
+              Stream.of(built.resolveSibling("classes")),
+              jars.filter(jar -> jar.toFile().getName().matches("(" + libraries + ").*")).sorted())
+          .map(Path::toString)
+          .collect(Collectors.joining(File.pathSeparator));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
