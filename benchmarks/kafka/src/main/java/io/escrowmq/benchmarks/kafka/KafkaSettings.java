@@ -67,7 +67,11 @@ final class KafkaSettings {
               "consumer.max.poll.records=5000",
               "buffered.records.per.partition=10000");
       case LATENCY -> List.of("commit.interval.ms=10");
-      case KILL -> List.of("commit.interval.ms=100", "enable.transactional.statestores=true");
+      case KILL ->
+          List.of(
+              "commit.interval.ms=100",
+              "enable.transactional.statestores=true",
+              "rocksdb.config.setter=" + FrequentFlushes.class.getName());
     };
   }
 
