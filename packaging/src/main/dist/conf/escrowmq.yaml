@@ -296,6 +296,15 @@
 # File that names producer groups which the server does not ask over their connections, but over HTTP or by the journal table in their database. Default: none.
 #escrowmq.transactions.checks-file:
 
+# ---- streams ----
+
+# Keys and values that one stream application may keep on one broker. Beyond it, its commits are refused and its events wait; others are not affected.
+#escrowmq.streams.max-state-size: 2GB
+# The same in rows: one for each key, open window, kept event and timer.
+#escrowmq.streams.max-state-rows: 20000000
+# How many stream applications a broker keeps.
+#escrowmq.streams.max-applications: 100
+
 # ---- intake, here one called bank ----
 
 # Database of the applications, for example jdbc:postgresql://db:5432/bank. Committed rows of its table escrow_intake become messages. Default: the store's own database: storage.type is jdbc on PostgreSQL.
