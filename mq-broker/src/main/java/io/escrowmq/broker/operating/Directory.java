@@ -116,12 +116,24 @@ public record Directory(
 
     @Override
     public Map<QueueId, Long> of(String consumerGroup) {
-      return Failures.translate(() -> offsets.all(consumerGroup));
+      return inTopics(Failures.translate(() -> offsets.all(consumerGroup)));
     }
 
     @Override
     public Map<String, Map<QueueId, Long>> all() {
-      return Failures.translate(offsets::all);
+      Map<String, Map<QueueId, Long>> all = new LinkedHashMap<>();
+      Failures.translate(offsets::all).forEach((group, its) -> all.put(group, inTopics(its)));
+      return all;
+    }
+
+    /**
+     * Without the queues between the steps of a stream application. Tools would take them for
+     * topics, and ask for their routes; no topic has a colon in its name.
+     */
+    private static Map<QueueId, Long> inTopics(Map<QueueId, Long> all) {
+      Map<QueueId, Long> some = new LinkedHashMap<>(all);
+      some.keySet().removeIf(queue -> queue.topic().contains(":"));
+      return some;
     }
 
     @Override
