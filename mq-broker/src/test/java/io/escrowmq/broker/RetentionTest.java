@@ -35,6 +35,13 @@ final class RetentionTest {
   }
 
   @Test
+  void aTopicIsKeptForItsOwnTimeAndOthersForThatOfTheStore() {
+    topicOfTwoHours();
+    assertThat(report().keptFor("t")).contains(Duration.ofHours(2));
+    assertThat(report().keptFor("")).contains(Duration.ofDays(3));
+  }
+
+  @Test
   void whatAGroupDidNotReadIsToldBeforeAndAfterItIsDeleted() {
     topicOfTwoHours();
     subscribe("g");

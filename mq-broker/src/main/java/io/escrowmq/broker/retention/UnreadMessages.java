@@ -229,6 +229,15 @@ public record UnreadMessages(
   }
 
   @Override
+  public Optional<Duration> keptFor(String topic) {
+    Duration ofStore = settings.retention().store().maxAge();
+    return Optional.ofNullable(topics.find(topic))
+        .flatMap(TopicAttributes::reserveTime)
+        .filter(own -> own.compareTo(ofStore) < 0)
+        .or(() -> Optional.of(ofStore));
+  }
+
+  @Override
   public Duration unseen() {
     return Failures.translate(() -> {
       Duration kept = settings.retention().store().maxAge();

@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** What the retention does to messages that were not read. Blocking, thread-safe. */
 public interface RetentionReport {
@@ -37,6 +38,14 @@ public interface RetentionReport {
    * pass: the store was closed, or the clock was put ahead.
    */
   Duration unseen();
+
+  /**
+   * The longest time for which messages of a topic are kept; that of the store for a topic that
+   * does not exist. Empty if that is not known.
+   */
+  default Optional<Duration> keptFor(String topic) {
+    return Optional.empty();
+  }
 
   /**
    * Messages that were not read.

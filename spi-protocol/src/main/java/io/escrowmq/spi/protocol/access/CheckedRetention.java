@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.access;
 import io.escrowmq.spi.protocol.RetentionReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** What the retention did, for who may look after the cluster. */
 record CheckedRetention(RetentionReport report, Access access) implements RetentionReport {
@@ -23,5 +24,11 @@ record CheckedRetention(RetentionReport report, Access access) implements Retent
   public Duration unseen() {
     access.requireCluster(Access.GET);
     return report.unseen();
+  }
+
+  @Override
+  public Optional<Duration> keptFor(String topic) {
+    access.requireCluster(Access.LIST);
+    return report.keptFor(topic);
   }
 }

@@ -57,6 +57,7 @@ final class DeniedTopicTest {
           "Operations.statistics",
           "RetentionReport.deleted",
           "RetentionReport.endangered",
+          "RetentionReport.keptFor",
           "RetentionReport.unseen",
           "Routes.brokers",
           "Routes.isCutOff",
