@@ -2,6 +2,7 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.journal.Journal;
+import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -9,7 +10,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code mq inbox} and {@code mq journal}: the tables that applications have in their databases.
+ * {@code mq intake}, {@code mq inbox} and {@code mq journal}: the tables that applications have in
+ * their databases.
  */
 final class ApplicationTables {
 
@@ -44,6 +46,32 @@ final class ApplicationTables {
         String _ = vendor(this, name);
         return Journal.ddl();
       });
+    }
+  }
+
+  @Command(name = "intake", description = "Prepares databases whose transactions enqueue messages.")
+  static final class OfIntake extends Noun {
+
+    @Command(
+        name = "ddl",
+        description =
+            "Prints the script that makes the intake in an application's database: tables, functions,"
+                + " and the rights that roles need. An administrator runs it; servers never do.")
+    int ddl(
+        @Mixin Script script,
+        @Option(
+                names = "--vendor",
+                required = true,
+                description =
+                    "postgresql, postgresql-plain (YugabyteDB, CockroachDB), or h2 for development.")
+            String vendor,
+        @Option(
+                names = "--schema",
+                paramLabel = "NAME",
+                required = true,
+                description = "The schema of the application's tables, for example public.")
+            String schema) {
+      return script.print(() -> IntakeSchema.script(vendor, schema));
     }
   }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.ScopeType;
       StorageCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
-      IntakeCommand.class,
+      ApplicationTables.OfIntake.class,
       ApplicationTables.OfInbox.class,
       ApplicationTables.OfJournal.class,
       ConfigCommand.class,
