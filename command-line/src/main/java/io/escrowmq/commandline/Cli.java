@@ -20,6 +20,7 @@ import picocli.CommandLine.ScopeType;
       TransactionCommand.class,
       TransactionRulesCommand.class,
       SagaCommand.class,
+      StreamsCommand.class,
       ClusterCommand.class,
       UserCommand.class,
       AclCommand.class,

@@ -10,7 +10,7 @@ public final class ExitCode {
   public static final int NO_PERMISSION = 5;
   public static final int NO_CONNECTION = 6;
 
-  /** There is an answer, and it lacks what the server no longer has. */
+  /** There is an answer, and it lacks what the server no longer has, or a broker that is silent. */
   public static final int INCOMPLETE = 7;
 
   private ExitCode() {}

@@ -37,6 +37,9 @@ final class GroupCommand extends Noun {
           out.println(
               "%s: %s members, %s messages behind"
                   .formatted(group, answer.path("members").size(), answer.path("lag")));
+          if (answer.path("streamApplication").asBoolean(false)) {
+            out.println("  it is a stream application: 'mq streams show " + group + "' tells more");
+          }
           long waiting = answer.path("waitingForRetry").asLong();
           if (waiting > 0) {
             out.println("  " + waiting + " of these failed and wait for another attempt");

@@ -1,17 +1,26 @@
 package io.escrowmq.server.metrics;
 
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Gauges with a value for each thing of a kind, by their names. Not thread-safe. */
+/**
+ * Gauges with a value for each thing of a kind, by their names; one whose name ends in {@code
+ * _total} is told as a counter. Not thread-safe.
+ */
 final class Gauges {
 
   /** Most series; a monitoring system suffers from more. */
   private static final int MAX_SERIES = 10_000;
+
+  private static final String COUNTER_SUFFIX = "_total";
 
   private final Map<String, Map<Labels, Long>> gauges = new TreeMap<>();
 
@@ -44,16 +53,34 @@ final class Gauges {
 
   void addTo(MetricSnapshots.Builder snapshots, MetricHelp help) {
     gauges.forEach((name, series) -> {
-      GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help.of(name));
-      series.entrySet().stream()
-          .limit(MAX_SERIES)
-          .forEach(it ->
-              gauge.dataPoint(
-                  GaugeDataPointSnapshot.builder()
-                      .labels(it.getKey())
-                      .value((double) it.getValue())
-                      .build()));
-      snapshots.metricSnapshot(gauge.build());
+      List<Map.Entry<Labels, Long>> some = series.entrySet().stream().limit(MAX_SERIES).toList();
+      snapshots.metricSnapshot(
+          name.endsWith(COUNTER_SUFFIX) ? counter(name, help, some) : gauge(name, help, some));
     });
+  }
+
+  private static MetricSnapshot gauge(
+      String name, MetricHelp help, List<Map.Entry<Labels, Long>> series) {
+    GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help.of(name));
+    series.forEach(it ->
+        gauge.dataPoint(
+            GaugeDataPointSnapshot.builder()
+                .labels(it.getKey())
+                .value((double) it.getValue())
+                .build()));
+    return gauge.build();
+  }
+
+  private static MetricSnapshot counter(
+      String name, MetricHelp help, List<Map.Entry<Labels, Long>> series) {
+    String bare = name.substring(0, name.length() - COUNTER_SUFFIX.length());
+    CounterSnapshot.Builder counter = CounterSnapshot.builder().name(bare).help(help.of(name));
+    series.forEach(it ->
+        counter.dataPoint(
+            CounterDataPointSnapshot.builder()
+                .labels(it.getKey())
+                .value((double) it.getValue())
+                .build()));
+    return counter.build();
   }
 }

@@ -11,8 +11,6 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.TimeSource;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Arrays;
@@ -33,8 +31,6 @@ import org.springframework.stereotype.Component;
 final class NodeMetrics implements MultiCollector {
 
   private static final Logger log = LoggerFactory.getLogger(NodeMetrics.class);
-
-  private static final String COUNTER_SUFFIX = "_total";
 
   private final NodeLifecycle lifecycle;
   private final CertificateWatch certificates;
@@ -64,13 +60,7 @@ final class NodeMetrics implements MultiCollector {
             .toList();
     MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
     Gauges gauges = new Gauges();
-    values.forEach((name, value) -> {
-      if (name.endsWith(COUNTER_SUFFIX)) {
-        snapshots.metricSnapshot(counter(name, value));
-      } else {
-        gauges.max(name, value);
-      }
-    });
+    values.forEach(gauges::max);
     histograms.forEach(histogram -> histogram.addTo(snapshots));
     certificates
         .states()
@@ -98,6 +88,7 @@ final class NodeMetrics implements MultiCollector {
       for (BrokerServices broker : NodeLifecycle.brokers(node)) {
         ConsumerLag.add(broker, nowMs, gauges);
         UndecidedTransactions.add(broker, nowMs, gauges);
+        StreamFigures.add(broker, nowMs, gauges);
       }
       return gauges;
     } catch (BrokerException e) {
@@ -116,13 +107,5 @@ final class NodeMetrics implements MultiCollector {
     if (compatible != null) {
       values.merge(compatible, value, Long::sum);
     }
-  }
-
-  private CounterSnapshot counter(String name, long value) {
-    return CounterSnapshot.builder()
-        .name(name.substring(0, name.length() - COUNTER_SUFFIX.length()))
-        .help(help.of(name))
-        .dataPoint(CounterDataPointSnapshot.builder().value((double) value).build())
-        .build();
   }
 }

@@ -61,6 +61,18 @@ public record Finding(
     SAGA_STEP_UNSERVED(Severity.ACT),
     /** Starts and answers have waited for more than 10 s. */
     SAGAS_STALLED(Severity.ACT),
+    /** Tasks of a stream application have stopped at an event. */
+    STREAM_PARKED(Severity.ACT),
+    /** The last commit of a stream application was refused, mostly because of a limit. */
+    STREAM_REFUSED(Severity.ACT),
+    /** Events wait for a stream application of which no instance runs. */
+    STREAM_WITHOUT_INSTANCE(Severity.ACT),
+    /** Events have waited for a stream application for half the time that they are kept. */
+    STREAM_NEAR_RETENTION(Severity.ACT),
+    /** The reset of a stream application has begun and not ended. */
+    STREAM_HALF_RESET(Severity.ACT),
+    /** A stream application runs, and does not keep up. */
+    STREAM_BEHIND(Severity.LOOK),
     /** A group has messages to get, and nobody consumes in it. */
     GROUP_WITHOUT_MEMBER(Severity.ACT),
     /** A group has messages to get, and nobody has consumed in it for long. */

@@ -4,6 +4,7 @@ import io.escrowmq.certificates.CertificateState;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.server.overview.GroupLags.Cause;
+import io.escrowmq.server.streams.StreamPart;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
@@ -17,10 +18,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One look at a broker: what is wrong, since when, and what to do. For one thread. */
@@ -51,7 +55,10 @@ public final class Inspection {
     Map<String, Long> figures = broker.operations().statistics();
     long transactions = inspection.transactions(figures);
     inspection.sagas(figures);
-    long groups = inspection.groups();
+    List<StreamPart> applications = StreamPart.all(broker, nowMs);
+    long streams = inspection.streams(applications);
+    long groups =
+        inspection.groups(applications.stream().map(StreamPart::name).collect(Collectors.toSet()));
     long deadLetters = inspection.deadLetters();
     inspection.retention();
     inspection.load();
@@ -59,7 +66,7 @@ public final class Inspection {
     return new Overview(
         inspection.findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT),
         List.copyOf(inspection.findings),
-        new Overview.Counts(transactions, groups, deadLetters));
+        new Overview.Counts(transactions, groups, deadLetters, streams));
   }
 
   private void health(NodeHealth health) {
@@ -155,6 +162,25 @@ public final class Inspection {
         new Where("sagas/" + id, "saga show " + id));
   }
 
+  private long streams(List<StreamPart> applications) {
+    Map<Code, Integer> told = new EnumMap<>(Code.class);
+    long troubled = 0;
+    for (StreamPart part : applications) {
+      List<StreamTrouble> troubles = StreamTrouble.of(part, nowMs);
+      troubled += troubles.isEmpty() ? 0 : 1;
+      for (StreamTrouble it : troubles) {
+        if (told.merge(it.code(), 1, Integer::sum) <= MOST_OF_A_KIND) {
+          add(
+              it.code(),
+              new About(it.count(), part.name(), it.sinceMs()),
+              it.text(),
+              Where.stream(part.name()));
+        }
+      }
+    }
+    return troubled;
+  }
+
   private void withoutProducer(UndecidedGroup it) {
     add(
         Code.TRANSACTIONS_WITHOUT_PRODUCER,
@@ -179,12 +205,13 @@ public final class Inspection {
 
   private record Behind(String group, Cause cause, long messages) {}
 
-  private long groups() {
+  /** The groups of stream applications have findings of their own, with other remedies. */
+  private long groups(Set<String> ofStreams) {
     GroupLags lags = GroupLags.ofAll(broker);
     List<Behind> behind = new ArrayList<>();
     for (String group : GroupLags.names(broker)) {
       shared(group);
-      Cause cause = lags.cause(group, nowMs);
+      Cause cause = ofStreams.contains(group) ? Cause.NONE : lags.cause(group, nowMs);
       if (cause != Cause.NONE) {
         long messages = cause == Cause.SLOW ? lags.behindOfWanted(group) : lags.behind(group);
         behind.add(new Behind(group, cause, messages));
@@ -333,7 +360,7 @@ public final class Inspection {
     }
   }
 
-  private static String many(long count, String noun) {
+  static String many(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 
@@ -348,6 +375,10 @@ public final class Inspection {
 
     static Where group(String name) {
       return new Where("groups/" + inLink(name), "group describe " + inShell(name));
+    }
+
+    static Where stream(String name) {
+      return new Where("streams/" + inLink(name), "streams show " + inShell(name));
     }
 
     static String inLink(String name) {

@@ -16,6 +16,7 @@ public record Overview(boolean well, List<Finding> findings, Counts counts) {
    * @param transactions parked ones, and decisions that wait for a second operator
    * @param groups that are behind for a reason
    * @param deadLetters dead letters of all groups that nobody sent again
+   * @param streams stream applications about which there is a finding
    */
-  public record Counts(long transactions, long groups, long deadLetters) {}
+  public record Counts(long transactions, long groups, long deadLetters, long streams) {}
 }

@@ -144,6 +144,12 @@ final class ClusterForwarding extends OncePerRequestFilter {
     } else if (cluster.brokers().size() == 1) {
       String only = cluster.brokers().iterator().next();
       one(cluster, only, route, new WithParameter(request, Doors.BROKER, only), response, chain);
+    } else if (StreamsEverywhere.covers(request.getMethod(), request.getRequestURI())) {
+      StreamsEverywhere all =
+          new StreamsEverywhere(
+              cluster.brokers(), (name, body) -> ask(cluster, name, request, body));
+      byte[] body = request.getInputStream().readAllBytes();
+      write(response, all.answer(request.getMethod(), request.getRequestURI(), body));
     } else if (TransactionsEverywhere.covers(request.getMethod(), request.getRequestURI())) {
       TransactionsEverywhere all =
           new TransactionsEverywhere(

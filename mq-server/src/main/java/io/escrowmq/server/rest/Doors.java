@@ -39,6 +39,11 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
     return !(lifecycle.require() instanceof EscrowCluster) || request.getParameter(BROKER) != null;
   }
 
+  /** Whether a consumer group is that of a stream application; whoever sees the group may know. */
+  boolean isStreamApplication(String group) {
+    return broker().streams().plan(group).isPresent();
+  }
+
   private BrokerServices broker() {
     String name = request.getParameter(BROKER);
     if (lifecycle.require() instanceof EscrowCluster cluster && name != null) {

@@ -90,6 +90,8 @@ record GroupController(Doors doors) {
    * @param cause why it is behind
    * @param sharedClientIds ids of members that several live clients use: each of them gets all
    *     messages of the others
+   * @param streamApplication true if it only shows where the stream application of this name is in
+   *     its inputs: it can be neither moved nor deleted
    */
   record GroupDetails(
       String name,
@@ -100,7 +102,8 @@ record GroupController(Doors doors) {
       Cause cause,
       List<String> sharedClientIds,
       List<ConsumerView> consumers,
-      List<QueueLag> queues) {}
+      List<QueueLag> queues,
+      boolean streamApplication) {}
 
   /** All groups, or a part of the list. */
   @GetMapping
@@ -184,7 +187,8 @@ record GroupController(Doors doors) {
         lags.cause(name, nowMs),
         doors.current().groups().sharedClientIds(name),
         ClientView.consumers(directory().consumers(name)),
-        queues);
+        queues,
+        doors.isStreamApplication(name));
   }
 
   private QueueLag lag(QueueId queue, long offset, long nowMs) {

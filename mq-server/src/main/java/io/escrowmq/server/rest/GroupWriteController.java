@@ -168,7 +168,14 @@ record GroupWriteController(Doors doors, RestCaller caller) {
     return messages;
   }
 
+  /** Also for a preview: nobody is asked to confirm what the broker would refuse. */
   private void requireGroup(String name) {
+    if (doors.isStreamApplication(name)) {
+      throw ApiException.conflict(
+          "GROUP_OF_STREAM",
+          "Group " + name + " is a stream application, whose positions belong to its state",
+          "To forget both: './mq streams reset " + name + "'.");
+    }
     if (doors.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
       throw NotFound.group(name);
     }

@@ -61,7 +61,8 @@ final class RunningServer implements AutoCloseable {
   }
 
   String url() {
-    return "http://" + context.getBean(ServerAddresses.class).of(node()).get("http");
+    var server = context.getBean(NodeLifecycle.class).require();
+    return "http://" + context.getBean(ServerAddresses.class).of(server).get("http");
   }
 
   /** Every route of the REST API, for example {@code GET /api/v1/topics/{name}}, in order. */

@@ -1,0 +1,309 @@
+package io.escrowmq.commandline;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+@Command(
+    name = "streams",
+    description = "Stream applications: whether they keep up, and what to do when one has stopped.")
+final class StreamsCommand extends Noun {
+  private static final String PATH = "/api/v1/streams";
+
+  /** Which tasks shall go on, and how. */
+  static final class Wanted {
+    @Option(
+        names = "--task",
+        paramLabel = "TASK",
+        description = "Only this one, like payments@3 or @3; else all that are parked")
+    @Nullable String task;
+
+    @Option(
+        names = "--skip",
+        description =
+            "Give up the event if it fails again, or the messages that are missing. Results lack them for good")
+    boolean skip;
+  }
+
+  @Command(name = "list", description = "All applications, and how each one is.")
+  int list(@Mixin Connection connection) {
+    JsonNode answer = connection.get(PATH);
+    connection.print(
+        answer,
+        new Table("APPLICATION", "STATE", "INSTANCES", "PARKED", "LAG", "OLDEST", "ROWS", "SIZE")
+            .rows(
+                answer.path("applications"),
+                it ->
+                    List.of(
+                        it.path("name").asString(),
+                        Table.word(it.path("state")),
+                        it.path("instances").size(),
+                        it.path("parkedTasks"),
+                        it.path("lag"),
+                        age(it.path("lagMs")),
+                        it.path("stateRows"),
+                        size(it.path("stateBytes")))));
+    return completeness(connection, answer);
+  }
+
+  @Command(
+      name = "show",
+      description = "An application: what has stopped and why, its steps, its state and its tasks.")
+  int show(
+      @Mixin Connection connection,
+      @Option(
+              names = "--mermaid",
+              description = "Print only its steps, as a drawing in Mermaid's language")
+          boolean mermaid,
+      @Parameters(paramLabel = "APP") String name) {
+    JsonNode answer = connection.get(path(name));
+    if (mermaid) {
+      printLines(connection.out(), answer.path("drawing"), 0);
+      return ExitCode.OK;
+    }
+    connection.print(
+        answer,
+        out -> {
+          facts(answer).print(out);
+          for (JsonNode task : answer.path("tasks")) {
+            if (task.path("progress").has("parked")) {
+              out.println();
+              parked(task).print(out);
+            }
+          }
+          out.println();
+          out.println("STEPS");
+          printLines(out, answer.path("description"), 1);
+          out.println();
+          new Table("BROKER", "ROWS", "LIMIT", "SIZE", "LIMIT")
+              .rows(answer.path("shares"), StreamsCommand::share)
+              .print(out);
+          out.println();
+          new Table(
+                  "TASK",
+                  "BROKER",
+                  "LAG",
+                  "OLDEST",
+                  "WATERMARK",
+                  "AGE",
+                  "EVENTS",
+                  "LATE",
+                  "FAILED",
+                  "ROWS",
+                  "OWNER")
+              .rows(answer.path("tasks"), StreamsCommand::task)
+              .print(out);
+        });
+    return completeness(connection, answer);
+  }
+
+  /** Clients write these texts: their control characters stay off the terminal. */
+  private static void printLines(PrintWriter out, JsonNode text, int skipped) {
+    text.asString()
+        .lines()
+        .skip(skipped)
+        .forEach(it -> out.println(it.replaceAll("\\p{Cntrl}", " ")));
+  }
+
+  private static Table facts(JsonNode answer) {
+    JsonNode it = answer.path("application");
+    String lag = it.path("lag").asString();
+    if (it.has("lagMs")) {
+      lag +=
+          "; the oldest for %s, %s %% of the retention"
+              .formatted(age(it.path("lagMs")), it.path("retentionUsedPercent"));
+    }
+    Table facts =
+        new Table(it.path("name").asString(), Table.word(it.path("state")))
+            .row(
+                "  instances",
+                it.path("instances").isEmpty() ? "none" : joined(it.path("instances")))
+            .row("  events waiting", lag)
+            .row("  watermark age", age(it.path("watermarkAgeMs")))
+            .row(
+                "  events taken",
+                "%s; %s late, %s failed"
+                    .formatted(it.path("events"), it.path("late"), it.path("failed")));
+    if (it.path("state").asString().equals("HALF_RESET")) {
+      facts.row(
+          "  half reset", "no instance starts until it is reset on all brokers: repeat the reset");
+    }
+    for (JsonNode topic : answer.path("missingInputs")) {
+      facts.row(
+          "  missing input",
+          "topic "
+              + topic.asString()
+              + " does not exist, and steps that need it wait: create it, or correct its name");
+    }
+    for (JsonNode share : answer.path("shares")) {
+      if (share.has("refusal")) {
+        facts.row(
+            "  refused", share.path("broker").asString() + ": " + share.path("refusal").asString());
+      }
+    }
+    return facts;
+  }
+
+  private static Table parked(JsonNode task) {
+    JsonNode why = task.path("progress").path("parked");
+    return new Table("PARKED", "")
+        .row("  task", task.path("name").asString() + " on " + task.path("broker").asString())
+        .row("  since", why.path("at").asString())
+        .row("  in step", why.path("step").asString())
+        .row("  at", why.path("origin").asString())
+        .row("  cause", why.path("cause").asString());
+  }
+
+  private static List<?> share(JsonNode it) {
+    return List.of(
+        it.path("broker").asString(),
+        it.path("stateRows"),
+        it.path("maxStateRows"),
+        size(it.path("stateBytes")),
+        size(it.path("maxStateBytes")));
+  }
+
+  private static List<?> task(JsonNode task) {
+    JsonNode it = task.path("progress");
+    return List.of(
+        task.path("name").asString() + (it.has("parked") ? " (parked)" : ""),
+        task.path("broker").asString(),
+        task.path("lag"),
+        age(task.path("lagMs")),
+        it.path("watermark").asString("-").replaceFirst("\\.\\d+Z", "Z"),
+        age(it.path("watermarkAgeMs")),
+        it.path("events").asString("-"),
+        it.path("late").asString("-"),
+        it.path("failed").asString("-"),
+        it.path("stateRows").asString("-"),
+        it.path("owner").asString("-"));
+  }
+
+  @Command(
+      name = "resume",
+      description = {
+        "Lets parked tasks try their event again, or skip it.",
+        "On all brokers, unless --broker names one."
+      })
+  int resume(
+      @Mixin Connection connection,
+      @Mixin Wanted wanted,
+      @Mixin Reason reason,
+      @Parameters(paramLabel = "APP") String name) {
+    Map<String, Object> wish =
+        Fields.of("task", wanted.task, "skip", wanted.skip, "reason", reason.text);
+    JsonNode answer = connection.send("POST", path(name) + "/resume", wish);
+    if (answer.path("tasks").isEmpty()) {
+      connection.print(
+          answer,
+          "nothing to resume: "
+              + (wanted.task == null ? "no task is" : wanted.task + " is not")
+              + " parked");
+    } else {
+      connection.print(
+          answer,
+          new Table("RESUMED", "BROKER", wanted.skip ? "SKIPS" : "TRIES AGAIN")
+              .rows(answer.path("tasks"), "name", "broker", "origin?"));
+    }
+    return completeness(connection, answer);
+  }
+
+  @Command(
+      name = "reset",
+      description = {
+        "Forgets the state and the positions of an application, on all brokers. Its results stay; its next start reads its inputs from their oldest message, and writes results again.",
+        "Stop its instances first. Says what is lost, and asks."
+      })
+  int reset(
+      @Mixin Connection connection,
+      @Mixin Change change,
+      @Parameters(paramLabel = "APP") String name) {
+    if (connection.broker != null) {
+      throw new CliException(
+          ExitCode.USAGE,
+          "an application is reset on all brokers: half of it could not start",
+          "Leave --broker out.");
+    }
+    String path = path(name) + "/reset";
+    JsonNode preview = connection.send("POST", path, Fields.of("preview", true));
+    if (change.preview) {
+      return connection.print(preview, "would forget " + loss(name, preview));
+    }
+    if (!change.yes) {
+      Confirmation.require(
+          "forget "
+              + loss(name, preview)
+              + "? Its next start writes results again for all that its inputs still have.",
+          name + " was not reset");
+    }
+    JsonNode answer = connection.send("POST", path, Fields.of("reason", change.reason));
+    return connection.print(answer, "forgot " + loss(name, answer));
+  }
+
+  private static String loss(String name, JsonNode answer) {
+    return "the positions of %s and %s rows of state (%s) on %s"
+        .formatted(
+            name,
+            answer.path("stateRows"),
+            size(answer.path("stateBytes")),
+            joined(answer.path("brokers")));
+  }
+
+  /** Says which brokers are missing from an answer. */
+  private static int completeness(Connection connection, JsonNode answer) {
+    for (JsonNode it : answer.path("silent")) {
+      connection
+          .command
+          .commandLine()
+          .getErr()
+          .println(
+              "mq: broker %s is left out: %s"
+                  .formatted(it.path("broker").asString(), it.path("detail").asString()));
+    }
+    return answer.path("silent").isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
+  }
+
+  private static String joined(JsonNode texts) {
+    return texts.valueStream().map(JsonNode::asString).collect(Collectors.joining(", "));
+  }
+
+  /** In its two greatest units. */
+  private static String age(JsonNode ms) {
+    if (!ms.isNumber()) {
+      return "-";
+    }
+    Duration it = Duration.ofMillis(ms.asLong());
+    if (it.toHours() > 0) {
+      return it.toDays() > 0
+          ? it.toDays() + "d " + it.toHoursPart() + "h"
+          : it.toHours() + "h " + it.toMinutesPart() + "m";
+    }
+    if (it.toMinutes() > 0) {
+      return it.toMinutes() + "m " + it.toSecondsPart() + "s";
+    }
+    return it.toSeconds() > 0 ? it.toSeconds() + "s" : it.toMillis() + "ms";
+  }
+
+  /** In the units of the settings, where a KB has 1,024 bytes. */
+  private static String size(JsonNode bytes) {
+    long size = bytes.asLong();
+    int power = Math.min(4, (63 - Long.numberOfLeadingZeros(Math.max(1, size))) / 10);
+    return power == 0
+        ? size + " B"
+        : String.format(
+            Locale.ROOT, "%.1f %sB", size / Math.pow(1024, power), "KMGT".charAt(power - 1));
+  }
+
+  private static String path(String name) {
+    return PATH + "/" + Connection.encode(name);
+  }
+}

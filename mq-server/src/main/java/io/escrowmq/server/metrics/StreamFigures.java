@@ -1,0 +1,43 @@
+package io.escrowmq.server.metrics;
+
+import io.escrowmq.server.streams.StreamDetails;
+import io.escrowmq.server.streams.StreamPart;
+import io.escrowmq.server.streams.StreamSummary;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.Objects;
+
+/**
+ * The figures of each stream application on each broker. With the broker's name as a label, a
+ * counter does not jump when a shard moves to another server. Tasks have no series: an application
+ * may have a thousand.
+ */
+final class StreamFigures {
+
+  private StreamFigures() {}
+
+  static void add(BrokerServices broker, long nowMs, Gauges gauges) {
+    for (StreamPart part : StreamPart.all(broker, nowMs)) {
+      StreamSummary it = part.summary();
+      StreamDetails.Share share = part.share();
+      Labels labels = Labels.of("stream", it.name(), "broker", share.broker());
+      gauges.add("escrowmq_stream_instances", labels, it.instances().size());
+      gauges.add("escrowmq_stream_parked_tasks", labels, it.parkedTasks());
+      gauges.add("escrowmq_stream_refused", labels, share.refusal() == null ? 0 : 1);
+      gauges.add("escrowmq_stream_lag_events", labels, it.lag());
+      gauges.add(
+          "escrowmq_stream_oldest_waiting_ms", labels, Objects.requireNonNullElse(it.lagMs(), 0L));
+      gauges.add("escrowmq_stream_retention_used_percent", labels, it.retentionUsedPercent());
+      Long watermarkAgeMs = it.watermarkAgeMs();
+      if (watermarkAgeMs != null) {
+        gauges.add("escrowmq_stream_watermark_age_ms", labels, watermarkAgeMs);
+      }
+      gauges.add("escrowmq_stream_events_total", labels, it.events());
+      gauges.add("escrowmq_stream_late_total", labels, it.late());
+      gauges.add("escrowmq_stream_failed_total", labels, it.failed());
+      gauges.add("escrowmq_stream_state_rows", labels, it.stateRows());
+      gauges.add("escrowmq_stream_state_bytes", labels, it.stateBytes());
+      gauges.add("escrowmq_stream_state_used_percent", labels, share.usedPercent());
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.escrowmq.server.overview;
+
+import static io.escrowmq.server.overview.Inspection.many;
+
+import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.server.streams.StreamPart;
+import io.escrowmq.server.streams.StreamState;
+import io.escrowmq.server.streams.StreamSummary;
+import io.escrowmq.server.streams.StreamTask;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that is wrong with a stream application on one broker.
+ *
+ * @param count tasks that are parked, or events that wait
+ */
+record StreamTrouble(Code code, @Nullable Long count, @Nullable Long sinceMs, String text) {
+  private static final long NEAR_RETENTION_PERCENT = 50;
+
+  /** All that apply; each has another remedy. */
+  static List<StreamTrouble> of(StreamPart part, long nowMs) {
+    StreamSummary it = part.summary();
+    String name = "Stream application " + it.name();
+    if (it.state() == StreamState.HALF_RESET) {
+      return List.of(
+          new StreamTrouble(
+              Code.STREAM_HALF_RESET,
+              null,
+              null,
+              name + " is half reset, and cannot start: wait for the reset, or repeat it"));
+    }
+    List<StreamTrouble> found = new ArrayList<>();
+    if (it.parkedTasks() > 0) {
+      StreamTask.Parked first =
+          Collections.min(part.stops().values(), Comparator.comparing(StreamTask.Parked::at));
+      String text =
+          "%s has %s, the first in step %s: mend the cause and resume, or skip the event"
+              .formatted(name, many(it.parkedTasks(), "parked task"), first.step());
+      found.add(
+          new StreamTrouble(Code.STREAM_PARKED, it.parkedTasks(), first.at().toEpochMilli(), text));
+    }
+    String refusal = part.share().refusal();
+    if (refusal != null) {
+      found.add(
+          new StreamTrouble(Code.STREAM_REFUSED, null, null, name + " is refused: " + refusal));
+    }
+    Long lagMs = it.lagMs();
+    if (lagMs != null) {
+      waiting(it, name + " has " + many(it.lag(), "event") + " to take", nowMs - lagMs, found);
+    }
+    return found;
+  }
+
+  private static void waiting(
+      StreamSummary it, String fact, long sinceMs, List<StreamTrouble> found) {
+    if (it.instances().isEmpty()) {
+      String text = fact + " and no instance: start one, or reset it if nobody needs it any more";
+      found.add(new StreamTrouble(Code.STREAM_WITHOUT_INSTANCE, it.lag(), sinceMs, text));
+    }
+    if (it.retentionUsedPercent() >= NEAR_RETENTION_PERCENT) {
+      String text =
+          fact
+              + ", and some have waited for half the time that they are kept: let it catch up, or keep messages for longer";
+      found.add(new StreamTrouble(Code.STREAM_NEAR_RETENTION, it.lag(), sinceMs, text));
+    }
+    if (it.state() == StreamState.BEHIND) {
+      found.add(
+          new StreamTrouble(
+              Code.STREAM_BEHIND, it.lag(), sinceMs, fact + ", and does not keep up"));
+    }
+  }
+}
