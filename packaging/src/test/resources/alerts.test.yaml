@@ -66,6 +66,102 @@ tests:
               summary: 5 transactions of billing wait for a person's decision
               runbook: docs/operating/alerts.md#escrowmqtransactionsparked
 
+  - name: the parked tasks of a stream application add up, and a shard that moves begins no alarm anew
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_stream_parked_tasks{job="escrowmq",instance="a",broker="b0",stream="fraud"}', values: '0x9 1x2 stale'}
+      - {series: 'escrowmq_stream_parked_tasks{job="escrowmq",instance="b",broker="b0",stream="fraud"}', values: '_x13 1x20'}
+      - {series: 'escrowmq_stream_parked_tasks{job="escrowmq",instance="b",broker="b1",stream="fraud"}', values: '0x14 2x20'}
+      - {series: 'escrowmq_stream_parked_tasks{job="escrowmq",instance="a",broker="b0",stream="well"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: EscrowMQStreamParked, exp_alerts: []}
+      - eval_time: 16m
+        alertname: EscrowMQStreamParked
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq, stream: fraud}
+            exp_annotations:
+              summary: 3 tasks of stream application fraud wait for a person
+              runbook: docs/operating/alerts.md#escrowmqstreamparked
+
+  - name: refusals are an alarm though some commits pass, a single one is none, and full state is told before
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_stream_refused{job="escrowmq",instance="a",broker="b0",stream="fraud"}', values: '1 0 1 0 1 0 1 0 1 0 1 0'}
+      - {series: 'escrowmq_stream_refused{job="escrowmq",instance="a",broker="b0",stream="once"}', values: '0 0 0 0 0 0 0 0 1 0 0 0'}
+      - {series: 'escrowmq_stream_state_used_percent{job="escrowmq",instance="a",broker="b0",stream="fraud"}', values: '85x30'}
+      - {series: 'escrowmq_stream_state_used_percent{job="escrowmq",instance="b",broker="b1",stream="fraud"}', values: '10x30'}
+      - {series: 'escrowmq_stream_state_used_percent{job="escrowmq",instance="a",broker="b0",stream="once"}', values: '79x30'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: EscrowMQStreamRefused
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq, stream: fraud}
+            exp_annotations:
+              summary: commits of stream application fraud are refused
+              runbook: docs/operating/alerts.md#escrowmqstreamrefused
+      - eval_time: 20m
+        alertname: EscrowMQStreamStateFilling
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: escrowmq, stream: fraud}
+            exp_annotations:
+              summary: the state of stream application fraud has used 85 % of its limit
+              runbook: docs/operating/alerts.md#escrowmqstreamstatefilling
+
+  - name: a stream application without an instance is an alarm only if events wait, and an urgent one at half the retention
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '0x30'}
+      - {series: 'escrowmq_stream_lag_events{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '7x30'}
+      - {series: 'escrowmq_stream_retention_used_percent{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '40+1x30'}
+      - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="idle"}', values: '0x30'}
+      - {series: 'escrowmq_stream_lag_events{job="escrowmq",instance="a",broker="b0",stream="idle"}', values: '0x30'}
+      - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="busy"}', values: '2x30'}
+      - {series: 'escrowmq_stream_lag_events{job="escrowmq",instance="a",broker="b0",stream="busy"}', values: '900x30'}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: EscrowMQStreamWithoutInstance
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: escrowmq, stream: gone}
+            exp_annotations:
+              summary: 7 events wait for stream application gone, and no instance runs
+              runbook: docs/operating/alerts.md#escrowmqstreamwithoutinstance
+      - {eval_time: 12m, alertname: EscrowMQStreamNearRetention, exp_alerts: []}
+      - eval_time: 20m
+        alertname: EscrowMQStreamNearRetention
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq, stream: gone}
+            exp_annotations:
+              summary: events that wait for stream application gone have used 60 % of the time for which they are kept
+              runbook: docs/operating/alerts.md#escrowmqstreamnearretention
+
+  - name: a stream application is behind unless it catches up, or another alarm says why
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_stream_oldest_waiting_ms{job="escrowmq",instance="a",broker="b0",stream="slow"}', values: '0+30000x60'}
+      - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="slow"}', values: '1x60'}
+      - {series: 'escrowmq_stream_parked_tasks{job="escrowmq",instance="a",broker="b0",stream="slow"}', values: '0x60'}
+      - {series: 'escrowmq_stream_refused{job="escrowmq",instance="a",broker="b0",stream="slow"}', values: '0x60'}
+      - {series: 'escrowmq_stream_oldest_waiting_ms{job="escrowmq",instance="a",broker="b0",stream="catching-up"}', values: '9000000-60000x60'}
+      - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="catching-up"}', values: '1x60'}
+      - {series: 'escrowmq_stream_parked_tasks{job="escrowmq",instance="a",broker="b0",stream="catching-up"}', values: '0x60'}
+      - {series: 'escrowmq_stream_refused{job="escrowmq",instance="a",broker="b0",stream="catching-up"}', values: '0x60'}
+      - {series: 'escrowmq_stream_oldest_waiting_ms{job="escrowmq",instance="a",broker="b0",stream="parked"}', values: '0+60000x60'}
+      - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="parked"}', values: '1x60'}
+      - {series: 'escrowmq_stream_parked_tasks{job="escrowmq",instance="a",broker="b0",stream="parked"}', values: '1x60'}
+      - {series: 'escrowmq_stream_refused{job="escrowmq",instance="a",broker="b0",stream="parked"}', values: '0x60'}
+      - {series: 'escrowmq_stream_oldest_waiting_ms{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '0+60000x60'}
+      - {series: 'escrowmq_stream_instances{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '0x60'}
+      - {series: 'escrowmq_stream_parked_tasks{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '0x60'}
+      - {series: 'escrowmq_stream_refused{job="escrowmq",instance="a",broker="b0",stream="gone"}', values: '0x60'}
+    alert_rule_test:
+      - eval_time: 40m
+        alertname: EscrowMQStreamBehind
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: escrowmq, stream: slow}
+            exp_annotations:
+              summary: stream application slow is 20m 0s behind, and does not catch up
+              runbook: docs/operating/alerts.md#escrowmqstreambehind
+
   - name: a member that is gone for ever hides no other one
     interval: 1m
     input_series:

@@ -111,6 +111,60 @@ groups:
         annotations:
           summary: "starts and answers of sagas wait to be read on {{ $labels.instance }}"
           runbook: docs/operating/alerts.md#escrowmqsagasstalled
+      - alert: EscrowMQStreamParked
+        expr: sum without (instance, broker) (escrowmq_stream_parked_tasks) > 0
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $value }} tasks of stream application {{ $labels.stream }} wait for a person"
+          runbook: docs/operating/alerts.md#escrowmqstreamparked
+      - alert: EscrowMQStreamRefused
+        expr: max without (instance, broker) (max_over_time(escrowmq_stream_refused[2m])) > 0
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "commits of stream application {{ $labels.stream }} are refused"
+          runbook: docs/operating/alerts.md#escrowmqstreamrefused
+      - alert: EscrowMQStreamNearRetention
+        expr: max without (instance, broker) (escrowmq_stream_retention_used_percent) >= 50
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "events that wait for stream application {{ $labels.stream }} have used {{ $value }} % of the time for which they are kept"
+          runbook: docs/operating/alerts.md#escrowmqstreamnearretention
+      - alert: EscrowMQStreamWithoutInstance
+        expr: >-
+          sum without (instance, broker) (escrowmq_stream_lag_events) > 0
+          and max without (instance, broker) (escrowmq_stream_instances) == 0
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $value }} events wait for stream application {{ $labels.stream }}, and no instance runs"
+          runbook: docs/operating/alerts.md#escrowmqstreamwithoutinstance
+      - alert: EscrowMQStreamBehind
+        expr: >-
+          max without (instance, broker) (escrowmq_stream_oldest_waiting_ms) / 1000 > 300
+          and max without (instance, broker) (escrowmq_stream_instances) > 0
+          unless max without (instance, broker) (escrowmq_stream_parked_tasks + escrowmq_stream_refused) > 0
+          unless max without (instance, broker) (escrowmq_stream_oldest_waiting_ms) < max without (instance, broker) (escrowmq_stream_oldest_waiting_ms offset 15m)
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "stream application {{ $labels.stream }} is {{ $value | humanizeDuration }} behind, and does not catch up"
+          runbook: docs/operating/alerts.md#escrowmqstreambehind
+      - alert: EscrowMQStreamStateFilling
+        expr: max without (instance, broker) (escrowmq_stream_state_used_percent) >= 80
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "the state of stream application {{ $labels.stream }} has used {{ $value }} % of its limit"
+          runbook: docs/operating/alerts.md#escrowmqstreamstatefilling
       - alert: EscrowMQDeadLetters
         expr: >-
           sum without (instance) (escrowmq_consumer_dead_letters) > 0
