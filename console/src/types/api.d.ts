@@ -190,6 +190,7 @@ interface Group {
 
 interface GroupAnswer extends Group {
   sharedClientIds?: string[];
+  streamApplication?: boolean;
   consumers?: Array<{
     clientId: string;
     address: string;
@@ -323,6 +324,51 @@ interface SagaStep {
   command?: string;
   answer?: string;
   hidden?: boolean;
+}
+
+interface StreamSummary {
+  name: string;
+  state: string;
+  instances: string[];
+  lag: number;
+  lagMs?: number;
+  retentionUsedPercent: number;
+  watermarkAgeMs?: number;
+  events: number;
+  late: number;
+  failed: number;
+  stateRows: number;
+  homes: string[];
+}
+
+interface StreamList {
+  applications: StreamSummary[];
+  silent: Array<{broker: string; detail: string}>;
+}
+
+interface StreamTask {
+  name: string;
+  broker: string;
+  lag: number;
+  lagMs?: number;
+  progress?: {
+    owner?: string;
+    watermark?: string;
+    watermarkAgeMs?: number;
+    events: number;
+    late: number;
+    failed: number;
+    parked?: {step: string; origin: string; cause: string; at: string};
+  };
+}
+
+interface StreamAnswer {
+  application: StreamSummary;
+  missingInputs: string[];
+  drawing: string;
+  shares: Array<{broker: string; stateRows: number; maxStateRows: number; stateBytes: number; maxStateBytes: number; refusal?: string}>;
+  tasks: StreamTask[];
+  silent: StreamList['silent'];
 }
 
 interface Saga {

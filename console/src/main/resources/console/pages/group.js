@@ -45,7 +45,8 @@ export function GroupDetails({name, changed}) {
     ${(data.sharedClientIds?.length ?? 0) > 0 && html`<p class="callout">
       ${t('group.shared', {ids: data.sharedClientIds?.join(', ')})}
     </p>`}
-    ${may('OPERATE') && html`<p class="buttons">
+    ${data.streamApplication && html`<p>${t('group.stream')} <a href=${href(['streams', name])}>${t('page.streams')}</a></p>`}
+    ${may('OPERATE') && !data.streamApplication && html`<p class="buttons">
       <button type="button" onClick=${() => setDialog('reset')}>${t('group.reset')}…</button>
       <button type="button" onClick=${() => setDialog('delete')}>${t('group.delete')}…</button>
     </p>`}

@@ -9,6 +9,7 @@ import {Messages} from './messages.js';
 import {OverviewPage} from './overview.js';
 import {Sagas} from './sagas.js';
 import {Search} from './search.js';
+import {Streams} from './streams.js';
 import {Topics} from './topics.js';
 import {Transactions} from './transactions.js';
 
@@ -21,6 +22,7 @@ export const PAGES = [
   {name: 'overview', view: OverviewPage},
   {name: 'transactions', view: Transactions, count: 'transactions'},
   {name: 'sagas', view: Sagas},
+  {name: 'streams', view: Streams, count: 'streams'},
   {name: 'topics', view: Topics},
   {name: 'groups', view: Groups, count: 'groups'},
   {name: 'messages', view: Messages},

@@ -26,6 +26,8 @@ final class ConsoleTest {
           Map.entry("overview", "to acknowledge"),
           Map.entry("transactions?state=PARKED", "transfer-1"),
           Map.entry("sagas?key=trip-1", "trip-1"),
+          Map.entry("streams", "receipts"),
+          Map.entry("streams/receipts", "stopped in step"),
           Map.entry("topics", "orders"),
           Map.entry("topics/orders", "order-1"),
           Map.entry("groups", "mailer"),
@@ -152,6 +154,22 @@ final class ConsoleTest {
     browser.write("reason", "ticket 9");
     browser.click("Turn back");
     browser.sees("turning back", "undo sent", "Mark book-hotel undone");
+  }
+
+  @Test
+  void skipsTheEventOfAParkedTaskAndResetsItsApplication() {
+    evening.parkStream("tips");
+    browser.open("streams");
+    browser.click("tips");
+    browser.sees("stopped in step tips-in", "NumberFormatException", "<b>gift</b>", "to tips-out");
+    browser.click("Skip…");
+    browser.sees("streams resume --task=tips-in@", "--skip tips");
+    browser.click("Skip");
+    browser.sees("1 task is resumed", "no instance");
+    browser.click("Reset…");
+    browser.sees("0 rows of state are forgotten");
+    browser.click("Reset");
+    browser.sees("tips is reset");
   }
 
   @Test

@@ -1,8 +1,14 @@
 package io.escrowmq.clienttests.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Outgoing;
 import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.streams.Format;
+import io.escrowmq.streams.Streams;
+import io.escrowmq.streams.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,6 +144,27 @@ final class Evening implements AutoCloseable {
       read.take();
     }
     mailer.shutdown();
+    parkStream("receipts");
+  }
+
+  /** Runs a stream application until it has stopped at its only event. */
+  void parkStream(String name) {
+    Topology topology = Topology.of(name);
+    topology.stream(name + "-in", Format.text())
+        .map(text -> String.valueOf(Long.parseLong(text)), Format.text())
+        .to(name + "-out");
+    try (EscrowClient client =
+        EscrowClient.at(server.nameServer())
+            .user(ADMIN, SECRET)
+            .timeout(Duration.ofMillis(CALL_TIMEOUT_MS))
+            .start()) {
+      client.send(Outgoing.to(name + "-in", BODY));
+      try (Streams streams = Streams.over(client).start(topology)) {
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> streams.tasks().stream().anyMatch(it -> it.stop().isPresent()));
+      }
+    }
   }
 
   private DefaultMQPushConsumer consumer(
