@@ -1,5 +1,8 @@
 package io.escrowmq.streams;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectReader;
@@ -7,33 +10,104 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** JSON of one type. Two of the same type are equal. */
+/**
+ * JSON of one type. Two of the same type are equal. It takes Jackson 3, and Jackson 2 in
+ * applications that have only that one, or annotations that are too old for the other.
+ */
 final class JsonFormat<V> implements Format<V> {
-  private static final JsonMapper MAPPER =
-      JsonMapper.builder()
-          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-          .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-          .build();
-
   private final Class<V> type;
-  private final ObjectReader reader;
-  private final ObjectWriter writer;
+  private final Format<V> jackson;
 
   JsonFormat(Class<V> type) {
     this.type = type;
-    this.reader = MAPPER.readerFor(type);
-    this.writer = MAPPER.writerFor(type);
+    this.jackson = jackson(type);
+  }
+
+  private static <V> Format<V> jackson(Class<V> type) {
+    try {
+      return Jackson3.of(type);
+    } catch (LinkageError without3) {
+      try {
+        return Jackson2.of(type);
+      } catch (LinkageError without2) {
+        without3.addSuppressed(without2);
+        throw new IllegalStateException(
+            "Format.json needs Jackson: add tools.jackson.core:jackson-databind, with the version"
+                + " of jackson-annotations that it asks for",
+            without3);
+      }
+    }
+  }
+
+  private static final class Jackson3 {
+    private static final JsonMapper MAPPER =
+        JsonMapper.builder()
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            .build();
+
+    static <V> Format<V> of(Class<V> type) {
+      ObjectReader reader = MAPPER.readerFor(type);
+      ObjectWriter writer = MAPPER.writerFor(type);
+      return Format.of(writer::writeValueAsBytes, bytes -> type.cast(reader.readValue(bytes)));
+    }
+  }
+
+  /** With the defaults of Jackson 3: keys have to keep their bytes when an application updates. */
+  private static final class Jackson2 {
+    private static final ObjectMapper MAPPER =
+        com.fasterxml.jackson.databind.json.JsonMapper.builder()
+            .findAndAddModules()
+            .enable(
+                com.fasterxml.jackson.databind.MapperFeature.SORT_PROPERTIES_ALPHABETICALLY,
+                com.fasterxml.jackson.databind.MapperFeature
+                    .SORT_CREATOR_PROPERTIES_BY_DECLARATION_ORDER)
+            .enable(
+                com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
+                com.fasterxml.jackson.databind.DeserializationFeature.READ_ENUMS_USING_TO_STRING)
+            .disable(
+                com.fasterxml.jackson.databind.DeserializationFeature.ACCEPT_FLOAT_AS_INT,
+                com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(
+                com.fasterxml.jackson.databind.SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS,
+                com.fasterxml.jackson.databind.SerializationFeature.WRITE_ENUMS_USING_TO_STRING)
+            .disable(
+                com.fasterxml.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS,
+                com.fasterxml.jackson.databind.SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
+                com.fasterxml.jackson.databind.SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+            .build();
+
+    static <V> Format<V> of(Class<V> type) {
+      var reader = MAPPER.readerFor(type);
+      var writer = MAPPER.writerFor(type);
+      return Format.of(
+          value -> unchecked(() -> writer.writeValueAsBytes(value)),
+          bytes -> unchecked(() -> type.cast(reader.readValue(bytes))));
+    }
+
+    private interface Call<T> {
+      T run() throws IOException;
+    }
+
+    private static <T> T unchecked(Call<T> call) {
+      try {
+        return call.run();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e.getMessage(), e);
+      }
+    }
   }
 
   @Override
   public byte[] encode(V value) {
-    return writer.writeValueAsBytes(value);
+    return jackson.encode(value);
   }
 
   @Override
   public V decode(byte[] bytes) {
-    return type.cast(reader.readValue(bytes));
+    return jackson.decode(bytes);
   }
 
   @Override
