@@ -38,7 +38,7 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-spring-boot-starter</artifactId>
       <version>${project.version}</version>
-      <!-- Spring comes from below, in the version that belongs to this Spring Boot. -->
+      <!-- Spring and Jackson come from below, in the versions that belong to this Spring Boot. -->
       <exclusions>
         <exclusion>
           <groupId>org.springframework.boot</groupId>
@@ -46,6 +46,10 @@
         </exclusion>
         <exclusion>
           <groupId>org.springframework</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>

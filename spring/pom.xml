@@ -57,6 +57,13 @@
       <artifactId>escrowmq-saga</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- The starters bring it, each with the Jackson of its Spring Boot. -->
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-streams</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context</artifactId>

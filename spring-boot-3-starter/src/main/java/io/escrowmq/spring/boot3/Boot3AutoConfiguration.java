@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
@@ -68,8 +69,9 @@ public class Boot3AutoConfiguration {
     HealthIndicator escrowmqHealthIndicator(
         ServerAddress address,
         ObjectProvider<EscrowListeners> listeners,
-        ObjectProvider<SagaServices> sagas) {
-      return new Boot3HealthIndicator(address, listeners, sagas);
+        ObjectProvider<SagaServices> sagas,
+        ObjectProvider<EscrowStreams> streams) {
+      return new Boot3HealthIndicator(address, listeners, sagas, streams);
     }
   }
 }

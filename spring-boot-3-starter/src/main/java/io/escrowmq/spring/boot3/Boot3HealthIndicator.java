@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot3;
 
 import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.boot.ServerHealth;
@@ -14,20 +15,24 @@ final class Boot3HealthIndicator implements HealthIndicator {
   private final ServerAddress address;
   private final ObjectProvider<EscrowListeners> listeners;
   private final ObjectProvider<SagaServices> sagas;
+  private final ObjectProvider<EscrowStreams> streams;
 
   Boot3HealthIndicator(
       ServerAddress address,
       ObjectProvider<EscrowListeners> listeners,
-      ObjectProvider<SagaServices> sagas) {
+      ObjectProvider<SagaServices> sagas,
+      ObjectProvider<EscrowStreams> streams) {
     this.address = address;
     this.listeners = listeners;
     this.sagas = sagas;
+    this.streams = streams;
   }
 
   @Override
   public Health health() {
     ServerHealth found =
-        ServerHealth.of(address, listeners.getIfAvailable(), sagas.getIfAvailable());
+        ServerHealth.of(
+            address, listeners.getIfAvailable(), sagas.getIfAvailable(), streams.getIfAvailable());
     return (found.up() ? Health.up() : Health.down()).withDetails(found.details()).build();
   }
 }

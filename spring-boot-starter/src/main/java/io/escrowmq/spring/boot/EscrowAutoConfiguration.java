@@ -5,6 +5,7 @@ import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowMessageConverter;
+import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.Outbox;
@@ -17,7 +18,9 @@ import io.escrowmq.spring.SendInterceptor;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.WatchedTransactions;
+import io.escrowmq.streams.Topology;
 import io.micrometer.context.ContextRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Type;
 import java.util.Objects;
@@ -264,6 +267,29 @@ public class EscrowAutoConfiguration {
     }
   }
 
+  /** Not for applications that have excluded that library either. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(Topology.class)
+  @EnableConfigurationProperties(EscrowStreamsProperties.class)
+  static class WithStreams {
+    @Bean
+    @ConditionalOnMissingBean
+    EscrowStreams escrowStreams(ListableBeanFactory beans, EscrowStreamsProperties properties) {
+      return new EscrowStreams(beans, properties.enabled(), properties::applyTo);
+    }
+  }
+
+  /** For applications with topologies and metrics. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass({Topology.class, MeterBinder.class})
+  static class WithTaskMeters {
+    @Bean
+    @ConditionalOnBean(Topology.class)
+    TaskMeters escrowTaskMeters(EscrowStreams streams) {
+      return new TaskMeters(streams);
+    }
+  }
+
   /** For applications with reactive transactions (R2DBC). */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({Hooks.class, ContextRegistry.class})
@@ -291,8 +317,9 @@ public class EscrowAutoConfiguration {
     EscrowHealthIndicator escrowmqHealthIndicator(
         ServerAddress address,
         ObjectProvider<EscrowListeners> listeners,
-        ObjectProvider<SagaServices> sagas) {
-      return new EscrowHealthIndicator(address, listeners, sagas);
+        ObjectProvider<SagaServices> sagas,
+        ObjectProvider<EscrowStreams> streams) {
+      return new EscrowHealthIndicator(address, listeners, sagas, streams);
     }
   }
 

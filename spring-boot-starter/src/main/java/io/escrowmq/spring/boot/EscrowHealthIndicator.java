@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
 import org.springframework.beans.factory.ObjectProvider;
@@ -13,20 +14,24 @@ public final class EscrowHealthIndicator implements HealthIndicator {
   private final ServerAddress address;
   private final ObjectProvider<EscrowListeners> listeners;
   private final ObjectProvider<SagaServices> sagas;
+  private final ObjectProvider<EscrowStreams> streams;
 
   EscrowHealthIndicator(
       ServerAddress address,
       ObjectProvider<EscrowListeners> listeners,
-      ObjectProvider<SagaServices> sagas) {
+      ObjectProvider<SagaServices> sagas,
+      ObjectProvider<EscrowStreams> streams) {
     this.address = address;
     this.listeners = listeners;
     this.sagas = sagas;
+    this.streams = streams;
   }
 
   @Override
   public Health health() {
     ServerHealth found =
-        ServerHealth.of(address, listeners.getIfAvailable(), sagas.getIfAvailable());
+        ServerHealth.of(
+            address, listeners.getIfAvailable(), sagas.getIfAvailable(), streams.getIfAvailable());
     return (found.up() ? Health.up() : Health.down()).withDetails(found.details()).build();
   }
 }

@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.EscrowListeners;
+import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.ServerCertificates;
@@ -37,6 +38,15 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
   /** The same, also for the steps of sagas that the application serves. */
   public static ServerHealth of(
       ServerAddress address, @Nullable EscrowListeners listeners, @Nullable SagaServices sagas) {
+    return of(address, listeners, sagas, null);
+  }
+
+  /** The same, also for the topologies that it runs. */
+  public static ServerHealth of(
+      ServerAddress address,
+      @Nullable EscrowListeners listeners,
+      @Nullable SagaServices sagas,
+      @Nullable EscrowStreams streams) {
     Map<String, Object> details = new LinkedHashMap<>();
     List<String> outdated = address.tls() ? ServerCertificates.outdated() : List.of();
     if (!outdated.isEmpty()) {
@@ -47,16 +57,14 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
       Optional<String> failure = failure(server, address.tls());
       if (failure.isEmpty()) {
         // A server that is there may refuse them.
-        List<String> troubles = listeners == null ? List.of() : listeners.troubles();
-        if (!troubles.isEmpty()) {
-          details.put("listeners", troubles);
-        }
-        List<String> ofSagas = sagas == null ? List.of() : sagas.troubles();
-        if (!ofSagas.isEmpty()) {
-          details.put("sagas", ofSagas);
-        }
+        Map<String, List<String>> troubles = new LinkedHashMap<>();
+        troubles.put("listeners", listeners == null ? List.of() : listeners.troubles());
+        troubles.put("sagas", sagas == null ? List.of() : sagas.troubles());
+        troubles.put("streams", streams == null ? List.of() : streams.troubles());
+        troubles.values().removeIf(List::isEmpty);
+        details.putAll(troubles);
         details.put("server", server);
-        return new ServerHealth(troubles.isEmpty() && ofSagas.isEmpty(), details);
+        return new ServerHealth(troubles.isEmpty(), details);
       }
       failures.add(failure.get());
     }

@@ -14,6 +14,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Settings with a typing error. Spring ignores them: with {@code server} for {@code servers} an
@@ -23,18 +24,29 @@ final class UnknownSettings {
 
   private static final Logger log = LoggerFactory.getLogger(UnknownSettings.class);
 
-  private static final ConfigurationPropertyName PREFIX =
-      ConfigurationPropertyName.of("escrowmq.client");
+  private static final List<ConfigurationPropertyName> PREFIXES =
+      List.of(
+          ConfigurationPropertyName.of("escrowmq.client"),
+          ConfigurationPropertyName.of("escrowmq.streams"));
 
   private static final Set<String> KNOWN =
       Stream.of(
               names("escrowmqclient", EscrowClientProperties.class),
               names("escrowmqclientcommit", EscrowCommitProperties.class),
-              names("escrowmqclientlistener", EscrowListenerProperties.class))
+              names("escrowmqclientlistener", EscrowListenerProperties.class),
+              ofStreams())
           .flatMap(it -> it)
           .collect(Collectors.toUnmodifiableSet());
 
   private UnknownSettings() {}
+
+  /** None in an application that has excluded that library. */
+  private static Stream<String> ofStreams() {
+    return ClassUtils.isPresent(
+            "io.escrowmq.streams.Topology", UnknownSettings.class.getClassLoader())
+        ? names("escrowmqstreams", EscrowStreamsProperties.class)
+        : Stream.empty();
+  }
 
   static void warn(Environment environment) {
     in(environment)
@@ -46,7 +58,7 @@ final class UnknownSettings {
     return StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
         .filter(IterableConfigurationPropertySource.class::isInstance)
         .flatMap(source -> ((IterableConfigurationPropertySource) source).stream())
-        .filter(PREFIX::isAncestorOf)
+        .filter(name -> PREFIXES.stream().anyMatch(it -> it.isAncestorOf(name)))
         .map(ConfigurationPropertyName::toString)
         .filter(name -> !KNOWN.contains(plain(name)))
         .distinct()

@@ -6,14 +6,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.light.internal.Call;
 import io.escrowmq.spring.EscrowListener;
+import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.ListenerErrorHandler;
 import io.escrowmq.spring.ListenerInterceptor;
 import io.escrowmq.spring.ReceiveInterceptor;
+import io.escrowmq.streams.Format;
+import io.escrowmq.streams.Table;
+import io.escrowmq.streams.Topology;
 import io.escrowmq.test.EscrowServer;
 import io.escrowmq.test.EscrowTest;
 import io.escrowmq.test.TestClock;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
@@ -111,6 +116,21 @@ final class BakeryTest {
       };
     }
 
+    @Bean
+    Topology sales() {
+      return Topology.of("sales");
+    }
+
+    @Bean
+    Table<LocalDate, Long> soldPerDay(Topology sales) {
+      Table<LocalDate, Long> sold =
+          sales.stream("sold", Format.json(Cake.class))
+              .keyBy("by-day", Cake::day, Format.json(LocalDate.class))
+              .count("per-day");
+      sold.to("sold-per-day");
+      return sold;
+    }
+
     public Queue<String> heard() {
       return heard;
     }
@@ -140,6 +160,25 @@ final class BakeryTest {
     assertThat(ClassUtils.isPresent("org.apache.rocketmq.common.message.MessageExt", null))
         .isFalse();
     assertThat(escrowmqHealthIndicator.health().getStatus()).isEqualTo(Status.UP);
+  }
+
+  @Test
+  void aTopologyRunsWithoutJackson3(
+      EscrowServer server,
+      @Autowired EscrowTemplate messages,
+      @Autowired EscrowStreams streams,
+      @Autowired Table<LocalDate, Long> sold,
+      @Autowired MeterRegistry meters) {
+    LocalDate today = LocalDate.of(2026, 12, 24);
+
+    messages.send("sold", new Cake("stollen", today));
+
+    server.topic("sold-per-day").hasTexts("1");
+    assertThat(streams.of("sales").get(sold, today)).contains(1L);
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> !meters.find("escrowmq.streams.task.lag").gauges().isEmpty());
+    assertThat(ClassUtils.isPresent("tools.jackson.databind.ObjectMapper", null)).isFalse();
   }
 
   @Test

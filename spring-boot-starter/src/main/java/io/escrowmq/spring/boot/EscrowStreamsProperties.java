@@ -1,0 +1,50 @@
+package io.escrowmq.spring.boot;
+
+import io.escrowmq.spring.SetupException;
+import io.escrowmq.streams.OnPoison;
+import io.escrowmq.streams.Streams;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * What an application can set for all its topologies; a {@code StreamsCustomizer} outweighs it.
+ *
+ * @param enabled Whether beans of type Topology run.
+ * @param onPoison What becomes of an event that has failed three times. Default: stop.
+ * @param memory How much of the heap holds the state of each topology. Default: a quarter, and at
+ *     most 256 MB.
+ * @param idleAfter How long a queue is silent until no window waits for it. Default: 30 s.
+ * @param lease How long the others wait for an instance that hangs with its connection open: 1 s to
+ *     10 minutes. Default: 10 s.
+ */
+@ConfigurationProperties("escrowmq.streams")
+public record EscrowStreamsProperties(
+    @DefaultValue("true") boolean enabled,
+    @Nullable OnPoison onPoison,
+    @Nullable DataSize memory,
+    @Nullable Duration idleAfter,
+    @Nullable Duration lease) {
+
+  void applyTo(Streams.Builder settings) {
+    apply("on-poison", onPoison, settings::onPoison);
+    apply("memory", memory, size -> settings.memory(size.toBytes()));
+    apply("idle-after", idleAfter, settings::idleAfter);
+    apply("lease", lease, settings::lease);
+  }
+
+  private static <T> void apply(String name, @Nullable T value, Consumer<T> setting) {
+    try {
+      if (value != null) {
+        setting.accept(value);
+      }
+    } catch (IllegalArgumentException e) {
+      throw new SetupException(
+          "escrowmq.streams." + name + " is wrong: " + e.getMessage(),
+          "Write it with its unit, such as 30s or 64MB, or leave it out.");
+    }
+  }
+}

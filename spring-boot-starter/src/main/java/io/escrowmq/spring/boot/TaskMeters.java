@@ -1,0 +1,123 @@
+package io.escrowmq.spring.boot;
+
+import io.escrowmq.spring.EscrowStreams;
+import io.escrowmq.streams.Task;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gauges for each task that this process has; they go when the task does. Its counts are gauges
+ * too: they come with the task, and a counter would report them anew after each move.
+ */
+final class TaskMeters implements MeterBinder, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(TaskMeters.class);
+  private static final long LOOK_MS = 1_000;
+  private static final String SECONDS = "seconds";
+
+  private static final List<Figure> FIGURES =
+      List.of(
+          new Figure("lag", null, "Events that wait for the task", Task::lag),
+          new Figure(
+              "watermark.age",
+              SECONDS,
+              "How far the task's event time is behind the clock",
+              task -> task.watermark().map(TaskMeters::secondsSince).orElse(Double.NaN)),
+          new Figure(
+              "commit.time",
+              SECONDS,
+              "How long the last commit on the task's broker took",
+              task -> task.commitTime().toMillis() / 1e3),
+          new Figure("events", null, "Events that the task has ever taken", Task::events),
+          new Figure("late", null, "Of these, those that no window took any more", Task::late),
+          new Figure("failed", null, "Of these, those that were given up", Task::failed),
+          new Figure(
+              "parked", null, "1 while it is parked", task -> task.stop().isPresent() ? 1 : 0));
+
+  private final EscrowStreams streams;
+  private final List<Bound> bound = new CopyOnWriteArrayList<>();
+  private final ScheduledExecutorService looks =
+      Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "escrowmq-streams-meters");
+        thread.setDaemon(true);
+        return thread;
+      });
+  private volatile Map<Tags, Task> tasks = Map.of();
+
+  private record Figure(
+      String name, @Nullable String unit, String meaning, ToDoubleFunction<Task> value) {}
+
+  private record Bound(Figure figure, MultiGauge gauges) {}
+
+  TaskMeters(EscrowStreams streams) {
+    this.streams = streams;
+    Future<?> unused =
+        looks.scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private static double secondsSince(Instant time) {
+    return (System.currentTimeMillis() - (double) time.toEpochMilli()) / 1e3;
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    for (Figure figure : FIGURES) {
+      MultiGauge.Builder gauges =
+          MultiGauge.builder("escrowmq.streams.task." + figure.name())
+              .description(figure.meaning())
+              .baseUnit(figure.unit());
+      bound.add(new Bound(figure, gauges.register(registry)));
+    }
+  }
+
+  private void look() {
+    try {
+      Map<Tags, Task> now = new HashMap<>();
+      streams
+          .tasks()
+          .forEach((topology, its) -> its.forEach(it -> now.put(tags(topology, it), it)));
+      tasks = now;
+      for (Bound one : bound) {
+        one.gauges()
+            .register(
+                now.keySet().stream()
+                    .<MultiGauge.Row<?>>map(
+                        tags -> MultiGauge.Row.of(tags, () -> value(one.figure(), tags)))
+                    .toList());
+      }
+    } catch (RuntimeException e) {
+      // The top of the thread. Old figures would look like those of tasks that keep up.
+      log.error("The meters of streams end", e);
+      tasks = Map.of();
+      looks.shutdown();
+    }
+  }
+
+  private static Tags tags(String topology, Task task) {
+    return Tags.of("topology", topology, "task", task.name(), "broker", task.broker());
+  }
+
+  private double value(Figure figure, Tags tags) {
+    Task task = tasks.get(tags);
+    return task == null ? Double.NaN : figure.value().applyAsDouble(task);
+  }
+
+  @Override
+  public void close() {
+    looks.shutdown();
+  }
+}

@@ -1,0 +1,212 @@
+package io.escrowmq.spring;
+
+import io.escrowmq.streams.Streams;
+import io.escrowmq.streams.StreamsException;
+import io.escrowmq.streams.Table;
+import io.escrowmq.streams.Task;
+import io.escrowmq.streams.Topology;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Runs an application's beans of type {@link Topology}, over the connections that it has anyway:
+ * started last, stopped first. Thread-safe.
+ *
+ * <pre>{@code
+ * long home = streams.of("page-counts").get(counts, "/home").orElse(0L);
+ * }</pre>
+ */
+public final class EscrowStreams implements SmartLifecycle {
+  private final ListableBeanFactory beans;
+  private final boolean autoStartup;
+  private final Consumer<Streams.Builder> defaults;
+
+  /** By the names of their topologies. */
+  private final Map<String, Streams> running = new ConcurrentSkipListMap<>();
+
+  /**
+   * Asks for nothing before it starts.
+   *
+   * @param beans have an {@link Outbox}, and may have {@link StreamsCustomizer}s
+   * @param autoStartup false if topologies run only after a call of {@link #start}
+   * @param defaults what holds for all topologies
+   */
+  public EscrowStreams(
+      ListableBeanFactory beans, boolean autoStartup, Consumer<Streams.Builder> defaults) {
+    this.beans = beans;
+    this.autoStartup = autoStartup;
+    this.defaults = defaults;
+  }
+
+  /**
+   * The instance of a topology, to read its tables. It may be asked for and kept before the
+   * topology runs; its methods throw {@link IllegalStateException} while it does not. Closing it
+   * does nothing: it ends with the application.
+   *
+   * @param application the name that {@link Topology#of} got
+   */
+  public Streams of(String application) {
+    return new Named(application);
+  }
+
+  /** The tasks that this process has, by the names of the topologies that run. */
+  public Map<String, List<Task>> tasks() {
+    Map<String, List<Task>> all = new TreeMap<>();
+    running.forEach((name, streams) -> all.put(name, streams.tasks()));
+    return all;
+  }
+
+  /** What holds topologies up, and which tasks are parked, one line each; empty if all is well. */
+  public List<String> troubles() {
+    return running.entrySet().stream()
+        .flatMap(one -> troubles(one.getValue()).map(why -> one.getKey() + ": " + why))
+        .toList();
+  }
+
+  private static Stream<String> troubles(Streams streams) {
+    return Stream.concat(
+        streams.trouble().stream(), streams.tasks().stream().flatMap(it -> parking(it).stream()));
+  }
+
+  private static Optional<String> parking(Task task) {
+    return task.stop()
+        .map(why ->
+            "task %s on %s is parked until './mq streams resume': %s"
+                .formatted(task.name(), task.broker(), why));
+  }
+
+  /**
+   * Returns also if no server answers.
+   *
+   * @throws SetupException if a topology cannot run; then none does
+   */
+  @Override
+  public synchronized void start() {
+    if (isRunning()) {
+      return;
+    }
+    try {
+      topologies().forEach((name, topology) -> running.put(name, start(topology)));
+    } catch (RuntimeException e) {
+      stop();
+      throw e;
+    }
+  }
+
+  private Streams start(Topology topology) {
+    Streams.Builder settings = Streams.over(beans.getBean(Outbox.class).client().get());
+    defaults.accept(settings);
+    try {
+      beans
+          .getBeanProvider(StreamsCustomizer.class)
+          .orderedStream()
+          .forEach(it -> it.customize(topology, settings));
+      return settings.start(topology);
+    } catch (StreamsException e) {
+      throw failure(
+          "The server refuses the topology " + topology.application(),
+          e,
+          "Remove that cause; until then, escrowmq.streams.enabled=false starts the application without its topologies.");
+    } catch (IllegalArgumentException e) {
+      throw failure(
+          "The topology " + topology.application() + " cannot run",
+          e,
+          "Correct its bean, or its StreamsCustomizer; see docs/streams.md.");
+    }
+  }
+
+  private static SetupException failure(String what, RuntimeException cause, String remedy) {
+    String why = String.valueOf(cause.getMessage()).replaceFirst("\\.$", "");
+    SetupException failure = new SetupException(what + ": " + why, remedy);
+    failure.initCause(cause);
+    return failure;
+  }
+
+  private Map<String, Topology> topologies() {
+    // Beans that are tables add steps: if they are lazy, they would do so too late.
+    Map<String, ?> unused = beans.getBeansOfType(Table.class, false, false);
+    Map<String, Topology> byName = new TreeMap<>();
+    for (Topology topology : beans.getBeansOfType(Topology.class, false, false).values()) {
+      Topology other = byName.put(topology.application(), topology);
+      if (other != null && !other.equals(topology)) {
+        throw new SetupException(
+            "Two beans are topologies with the name " + topology.application(),
+            "Give each a name of its own, or put the steps of both into one.");
+      }
+    }
+    return byName;
+  }
+
+  /** Waits for the last commits, and gives the tasks to the other instances. */
+  @Override
+  public synchronized void stop() {
+    running.values().forEach(Streams::close);
+    running.clear();
+  }
+
+  @Override
+  public boolean isRunning() {
+    return !running.isEmpty();
+  }
+
+  @Override
+  public boolean isAutoStartup() {
+    return autoStartup;
+  }
+
+  /** Whichever instance has the name at the moment. */
+  private final class Named implements Streams {
+    private final String application;
+
+    private Named(String application) {
+      this.application = application;
+    }
+
+    private Streams now() {
+      Streams streams = running.get(application);
+      if (streams == null) {
+        throw new IllegalStateException("topology " + application + " does not run: " + whyNot());
+      }
+      return streams;
+    }
+
+    private String whyNot() {
+      if (isRunning()) {
+        return "those that do are " + running.keySet();
+      }
+      return autoStartup
+          ? "beans of type Topology run only when the application has started, and until it stops"
+          : "escrowmq.streams.enabled is false";
+    }
+
+    @Override
+    public <K, V> Optional<V> get(Table<K, V> table, K key) {
+      return now().get(table, key);
+    }
+
+    @Override
+    public <K, V> Map<K, V> scan(Table<K, V> table, int limit) {
+      return now().scan(table, limit);
+    }
+
+    @Override
+    public List<Task> tasks() {
+      return now().tasks();
+    }
+
+    @Override
+    public Optional<String> trouble() {
+      return now().trouble();
+    }
+
+    @Override
+    public void close() {}
+  }
+}
