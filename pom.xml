@@ -78,6 +78,7 @@
     <module>samples/bank-transfer</module>
     <module>samples/spring-bank</module>
     <module>samples/travel</module>
+    <module>samples/streams</module>
     <module>samples/rocketmq-spring-bank</module>
     <module>samples/plain-java</module>
     <module>tests/architecture-tests</module>

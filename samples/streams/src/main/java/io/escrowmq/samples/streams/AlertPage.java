@@ -1,0 +1,128 @@
+package io.escrowmq.samples.streams;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Subscription;
+import io.escrowmq.samples.streams.FraudAlert.Alert;
+import io.escrowmq.streams.Format;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** A page on which alerts appear, for browsers of this machine. Thread-safe. */
+public final class AlertPage implements AutoCloseable {
+  private static final int MOST_SHOWN = 12;
+  private static final int MOST_IDS = 10_000;
+  private static final Format<Alert> ALERTS = Format.json(Alert.class);
+  private static final Format<View> VIEWS = Format.json(View.class);
+
+  private final Deque<Alert> alerts = new ArrayDeque<>();
+  private final Deque<Note> notes = new ArrayDeque<>();
+  private final Set<String> ids = new LinkedHashSet<>();
+  private final HttpServer server;
+  private final Subscription subscription;
+  private long count;
+
+  record Note(Instant at, String text) {}
+
+  /** The newest come first. */
+  record View(long count, List<Alert> alerts, List<Note> notes, String trouble) {}
+
+  /** Opens it on a free port. */
+  public AlertPage(EscrowClient client) throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    subscription = client.listen(Listening.to("alerts", "alert-page").byQueue(), this::show);
+    server.createContext("/", this::answer);
+    server.start();
+  }
+
+  public String address() {
+    return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+  }
+
+  /** An alert is stored once, but a listener may get it twice, as any message. */
+  private synchronized void show(Received message) {
+    if (ids.add(message.id())) {
+      add(alerts, ALERTS.decode(message.body()));
+      count++;
+    }
+    if (ids.size() > MOST_IDS) {
+      ids.remove(ids.iterator().next());
+    }
+  }
+
+  /** Shows something that has happened beside the alerts. */
+  public synchronized void note(String text) {
+    add(notes, new Note(Instant.now(), text));
+  }
+
+  private static <T> void add(Deque<T> shown, T newest) {
+    shown.addFirst(newest);
+    if (shown.size() > MOST_SHOWN) {
+      shown.removeLast();
+    }
+  }
+
+  /** How many alerts have appeared. */
+  public synchronized long count() {
+    return count;
+  }
+
+  private synchronized View view() {
+    String trouble = subscription.trouble().map(Throwable::getMessage).orElse("");
+    return new View(count, List.copyOf(alerts), List.copyOf(notes), trouble);
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
+      String path = exchange.getRequestURI().getPath();
+      // A name that somebody else let point to this machine is not one of it.
+      if (!host.matches("(127\\.0\\.0\\.1|localhost):\\d+")) {
+        reply(exchange, 403, "text/plain", ("open " + address()).getBytes(UTF_8));
+      } else if (path.equals("/view")) {
+        reply(exchange, 200, "application/json", VIEWS.encode(view()));
+      } else if (path.equals("/")) {
+        try (InputStream file = AlertPage.class.getResourceAsStream("alerts.html")) {
+          reply(exchange, 200, "text/html", Objects.requireNonNull(file).readAllBytes());
+        }
+      } else {
+        reply(exchange, 404, "text/plain", ("open " + address()).getBytes(UTF_8));
+      }
+    }
+  }
+
+  private static void reply(HttpExchange exchange, int status, String type, byte[] body)
+      throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
+    exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    exchange.sendResponseHeaders(status, body.length);
+    exchange.getResponseBody().write(body);
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    subscription.close();
+  }
+
+  /** Shows alerts until it is stopped; the argument names the servers. */
+  public static void main(String[] arguments) throws IOException {
+    String servers = arguments.length > 0 ? arguments[0] : "127.0.0.1:9876";
+    AlertPage page = new AlertPage(EscrowClient.at(servers).start());
+    System.out.println("Watch the alerts at " + page.address());
+  }
+}

@@ -1,0 +1,78 @@
+package io.escrowmq.samples.streams.demo;
+
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Subscription;
+import io.escrowmq.samples.demo.DemoFailure;
+import io.escrowmq.samples.streams.FraudAlert;
+import io.escrowmq.samples.streams.FraudAlert.Alert;
+import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.streams.Format;
+import io.escrowmq.streams.Streams;
+import io.escrowmq.streams.Task;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What is in the topic of alerts in the end, when no other instance runs. */
+record Results(ServerProcess server, EscrowClient client) {
+  private static final Duration CALM = Duration.ofSeconds(2);
+
+  /** How long alerts that should be there are waited for although no task has any lag. */
+  private static final Duration LAST_HOPE = Duration.ofSeconds(15);
+
+  private static final JsonMapper JSON = new JsonMapper();
+
+  /** Runs an instance until nothing is left to do: having all tasks, it can tell. */
+  void finish(int expected) throws InterruptedException {
+    try (Streams streams = Streams.over(client).start(new FraudAlert().alerts())) {
+      long payments = stored("payments");
+      Waiting.await("all payments to be taken", () -> taken(streams, "payments@") >= payments);
+      boolean busy = true;
+      while (busy) {
+        Waiting.await(
+            "the tasks to catch up", () -> streams.tasks().stream().allMatch(it -> it.lag() == 0));
+        long before = taken(streams, "");
+        busy =
+            Waiting.comes(
+                () -> taken(streams, "") != before, stored("alerts") < expected ? LAST_HOPE : CALM);
+      }
+    }
+  }
+
+  private static long taken(Streams streams, String tasks) {
+    return streams.tasks().stream()
+        .filter(it -> it.name().startsWith(tasks))
+        .mapToLong(Task::events)
+        .sum();
+  }
+
+  /** Every message of the topic, however alike two are. */
+  List<Alert> alerts() throws InterruptedException {
+    long stored = stored("alerts");
+    Format<Alert> json = Format.json(Alert.class);
+    Queue<Alert> alerts = new ConcurrentLinkedQueue<>();
+    // One reader, and no kills any more: each message comes once.
+    try (Subscription unused =
+        client.listen(
+            Listening.to("alerts", "recount").byQueue(),
+            it -> alerts.add(json.decode(it.body())))) {
+      Waiting.await("the alerts to be read", () -> alerts.size() >= stored);
+    }
+    return List.copyOf(alerts);
+  }
+
+  private long stored(String topic) {
+    String answer = server.get("/api/v1/topics/" + topic);
+    JsonNode messages = JSON.readTree(answer.startsWith("{") ? answer : "{}").path("messages");
+    if (!messages.isNumber()) {
+      throw new DemoFailure(
+          "The server does not say how many messages " + topic + " has: " + answer,
+          "Read its log, kept at " + server.log() + ".");
+    }
+    return messages.asLong();
+  }
+}

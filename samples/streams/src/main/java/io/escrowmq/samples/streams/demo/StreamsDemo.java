@@ -1,0 +1,179 @@
+package io.escrowmq.samples.streams.demo;
+
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.samples.demo.Command;
+import io.escrowmq.samples.demo.DemoFailure;
+import io.escrowmq.samples.demo.Options;
+import io.escrowmq.samples.streams.AlertPage;
+import io.escrowmq.samples.streams.FraudAlert.Customer;
+import io.escrowmq.samples.streams.FraudAlert.Payment;
+import io.escrowmq.samples.streams.Shoppers;
+import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+
+/** The command {@code ./mq demo --streams}. */
+public final class StreamsDemo implements Command.Run {
+  private static final String USAGE =
+      """
+      usage: ./mq demo --streams [options]
+
+      Two instances of a Spring Boot application raise an alert when a card pays more than three times within a minute.
+      They and the server are killed again and again. Exits with 0 if the alerts equal a plain recount of the payments.
+
+        --page             after the kills, go on until Enter: watch the alerts on their page
+        --storage TYPE     commitlog (default), rocksdb or jdbc
+        --set KEY=VALUE    any setting of the server; repeatable
+        --keep             leave data and logs on disk
+      """;
+  private static final List<String> INSTANCES = List.of("A", "B");
+  private static final int ROUNDS = 2;
+  private static final int ALERTS_BETWEEN_KILLS = 10;
+
+  private final Options options;
+  private final Path java;
+  private final Path serverJar;
+  private final Path folder;
+  private final PrintStream out;
+  private volatile @Nullable Stage stage;
+  private volatile boolean paying = true;
+
+  private StreamsDemo(Options options, Path java, Path serverJar, Path folder, PrintStream out) {
+    this.options = options;
+    this.java = java;
+    this.serverJar = serverJar;
+    this.folder = folder;
+    this.out = out;
+  }
+
+  public static void main(String[] arguments) {
+    // Each kill would bring warnings of the demo's own client.
+    LoggingSystem.get(StreamsDemo.class.getClassLoader())
+        .setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.ERROR);
+    System.exit(run(List.of(arguments), System.out, System.err));
+  }
+
+  static int run(List<String> arguments, PrintStream out, PrintStream err) {
+    return new Command(USAGE, out, err)
+        .run(
+            arguments,
+            words -> {
+              Options options = Options.of(words, Set.of("--page"), Set.of());
+              Path java = options.java();
+              Path serverJar = options.serverJar().orElseGet(ServerProcess::jar);
+              return new Command.Plan(
+                  options.has("--keep"),
+                  folder -> new StreamsDemo(options, java, serverJar, folder, out));
+            });
+  }
+
+  @Override
+  public boolean run() throws IOException, InterruptedException {
+    Stage set = new Stage(java, serverJar, options.settings(), folder);
+    stage = set;
+    try (EscrowClient client = EscrowClient.at(set.server.nameServer()).start();
+        AlertPage page = new AlertPage(client)) {
+      out.println("Watch the alerts at " + page.address());
+      out.println("and the tasks at " + set.server.http() + "/console/#/streams");
+      FutureTask<Recount> shopping = new FutureTask<>(() -> shop(new Shoppers(client)));
+      Thread shoppers = new Thread(shopping, "shoppers");
+      shoppers.setDaemon(true);
+      shoppers.start();
+      out.println("2,000 cards pay fifty times a second. Instances A and B look for fraud.");
+      set.open(INSTANCES);
+      new Kills(set, page, shopping, out).run();
+      if (options.has("--page")) {
+        out.println("Press Enter to end.");
+        System.in.read();
+      }
+      paying = false;
+      Waiting.await("the last payment to be stored", shopping::isDone);
+      Recount recount = outcome(shopping);
+      for (String instance : INSTANCES) {
+        set.kill(instance);
+      }
+      tell(page, out, "kill -9 of both; a last instance does what is left");
+      Results results = new Results(set.server, client);
+      results.finish(recount.alerts().size());
+      return recount.agreesWith(results.alerts(), out);
+    }
+  }
+
+  /** All customers are stored before the first payment, so each alert finds its phone. */
+  private Recount shop(Shoppers shoppers) throws InterruptedException {
+    Map<String, Customer> customers = shoppers.register();
+    List<Payment> payments = new ArrayList<>();
+    while (paying) {
+      payments.addAll(shoppers.pay());
+    }
+    return Recount.of(customers, payments);
+  }
+
+  private static Recount outcome(FutureTask<Recount> shopping) throws InterruptedException {
+    try {
+      return shopping.get();
+    } catch (ExecutionException e) {
+      throw new DemoFailure(
+          "No payments are sent: " + e.getCause(), "Check --set, and the server's log.", e);
+    }
+  }
+
+  private static void tell(AlertPage page, PrintStream out, String what) {
+    out.printf(Locale.ROOT, "%6d alerts: %s%n", page.count(), what);
+    page.note(what);
+  }
+
+  /** Each comes when there have been new alerts since the last. */
+  private record Kills(Stage set, AlertPage page, FutureTask<Recount> shopping, PrintStream out) {
+    void run() throws IOException, InterruptedException {
+      for (int round = 0; round < ROUNDS; round++) {
+        for (String instance : INSTANCES) {
+          awaitAlerts();
+          tell(page, out, "kill -9 of instance " + instance + "; the other takes its tasks");
+          set.kill(instance);
+          awaitAlerts();
+          set.open(List.of(instance));
+        }
+        awaitAlerts();
+        tell(page, out, "kill -9 of the server");
+        set.killServer();
+      }
+      awaitAlerts();
+      tell(page, out, "kill -9 of both instances and the server");
+      for (String instance : INSTANCES) {
+        set.kill(instance);
+      }
+      set.killServer();
+      set.open(INSTANCES);
+      awaitAlerts();
+    }
+
+    private void awaitAlerts() throws InterruptedException {
+      long wanted = page.count() + ALERTS_BETWEEN_KILLS;
+      Waiting.await("new alerts", () -> page.count() >= wanted || shopping.isDone());
+      if (shopping.isDone()) {
+        Recount unused = outcome(shopping);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    paying = false;
+    Stage set = stage;
+    if (set != null) {
+      set.close();
+    }
+  }
+}
