@@ -17,7 +17,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Runs an application's beans of type {@link Topology}, over the connections that it has anyway:
- * started last, stopped first. Thread-safe.
+ * started last and stopped first, except for listeners. Thread-safe.
  *
  * <pre>{@code
  * long home = streams.of("page-counts").get(counts, "/home").orElse(0L);
@@ -30,6 +30,9 @@ public final class EscrowStreams implements SmartLifecycle {
 
   /** By the names of their topologies. */
   private final Map<String, Streams> running = new ConcurrentSkipListMap<>();
+
+  /** Also those that have stopped: requests that are under way then may still read tables. */
+  private final Map<String, Streams> started = new ConcurrentSkipListMap<>();
 
   /**
    * Asks for nothing before it starts.
@@ -47,8 +50,8 @@ public final class EscrowStreams implements SmartLifecycle {
 
   /**
    * The instance of a topology, to read its tables. It may be asked for and kept before the
-   * topology runs; its methods throw {@link IllegalStateException} while it does not. Closing it
-   * does nothing: it ends with the application.
+   * topology runs; its methods throw {@link IllegalStateException} until it does. Closing it does
+   * nothing: it ends with the application.
    *
    * @param application the name that {@link Topology#of} got
    */
@@ -94,6 +97,7 @@ public final class EscrowStreams implements SmartLifecycle {
     }
     try {
       topologies().forEach((name, topology) -> running.put(name, start(topology)));
+      started.putAll(running);
     } catch (RuntimeException e) {
       stop();
       throw e;
@@ -156,6 +160,12 @@ public final class EscrowStreams implements SmartLifecycle {
     return !running.isEmpty();
   }
 
+  /** Just before listeners and steps of sagas, which may read tables. */
+  @Override
+  public int getPhase() {
+    return DEFAULT_PHASE - 1;
+  }
+
   @Override
   public boolean isAutoStartup() {
     return autoStartup;
@@ -170,7 +180,7 @@ public final class EscrowStreams implements SmartLifecycle {
     }
 
     private Streams now() {
-      Streams streams = running.get(application);
+      Streams streams = started.get(application);
       if (streams == null) {
         throw new IllegalStateException("topology " + application + " does not run: " + whyNot());
       }
@@ -178,11 +188,11 @@ public final class EscrowStreams implements SmartLifecycle {
     }
 
     private String whyNot() {
-      if (isRunning()) {
-        return "those that do are " + running.keySet();
+      if (!started.isEmpty()) {
+        return "those that do are " + started.keySet();
       }
       return autoStartup
-          ? "beans of type Topology run only when the application has started, and until it stops"
+          ? "beans of type Topology run only when all other beans are there"
           : "escrowmq.streams.enabled is false";
     }
 

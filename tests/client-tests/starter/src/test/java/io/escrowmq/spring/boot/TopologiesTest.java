@@ -123,6 +123,7 @@ class TopologiesTest {
           context.stop();
           messages.send("clicks", new Click("/home"));
           await().until(() -> meters.getMeters().isEmpty());
+          assertThat(streams.get(counts, "/home")).contains(2L);
           context.start();
 
           await().until(() -> streams.get(counts, "/home").orElseThrow() == 3);
