@@ -14,7 +14,10 @@ public final class BatchLimits {
    * @throws IllegalArgumentException if a mutation contradicts itself or names an impossible table
    */
   public static long check(WriteBatch batch) {
-    size("the list of mutations", batch.mutations().size(), WriteBatch.MAX_MUTATIONS);
+    size(
+        "the list of mutations",
+        batch.mutations().size(),
+        batch.large() ? WriteBatch.MAX_LARGE_MUTATIONS : WriteBatch.MAX_MUTATIONS);
     long total = 0;
     for (Mutation mutation : batch.mutations()) {
       total += check(mutation);

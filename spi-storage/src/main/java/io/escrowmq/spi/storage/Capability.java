@@ -14,5 +14,8 @@ public enum Capability {
   @Deprecated
   SHARED,
   /** {@link Durability#REPLICATED} is available. */
-  REPLICATION
+  REPLICATION,
+
+  /** Takes a {@link WriteBatch#large} with up to {@link WriteBatch#MAX_LARGE_MUTATIONS}. */
+  LARGE_BATCHES
 }

@@ -11,12 +11,17 @@ import java.util.Optional;
  * @param patient true if nobody waits for the receipt: an engine may keep it back for a
  *     millisecond, so that the batch shares the sync of one that somebody waits for. It promises no
  *     less
+ * @param large true if it may have {@link #MAX_LARGE_MUTATIONS}; only for an engine with {@link
+ *     Capability#LARGE_BATCHES}
  */
 public record WriteBatch(
-    List<Mutation> mutations, Optional<Durability> durability, boolean patient) {
+    List<Mutation> mutations, Optional<Durability> durability, boolean patient, boolean large) {
 
   /** Most mutations in one batch. */
   public static final int MAX_MUTATIONS = 4096;
+
+  /** The same in a large one. */
+  public static final int MAX_LARGE_MUTATIONS = 32_000;
 
   /** Most message, key and value bytes in one batch. */
   public static final int MAX_BYTES = 16 * 1024 * 1024;
@@ -29,6 +34,11 @@ public record WriteBatch(
     if (mutations.isEmpty()) {
       throw new IllegalArgumentException("a batch has at least one mutation");
     }
+  }
+
+  /** A batch that every engine takes. */
+  public WriteBatch(List<Mutation> mutations, Optional<Durability> durability, boolean patient) {
+    this(mutations, durability, patient, false);
   }
 
   /** A batch that somebody waits for. */

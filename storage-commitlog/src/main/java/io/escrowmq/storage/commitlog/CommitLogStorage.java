@@ -1,10 +1,12 @@
 package io.escrowmq.storage.commitlog;
 
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** An open commitlog store. Thread-safe. */
@@ -21,6 +23,11 @@ final class CommitLogStorage extends AssembledStorage {
   static CommitLogStorage open(StorageSettings settings, StorageContext context) {
     requireLocal("commitlog", settings.durability());
     return new CommitLogStorage(Engine.open(settings, context, Engine.Kind.SINGLE), context);
+  }
+
+  @Override
+  public Set<Capability> capabilities() {
+    return Set.of(Capability.PUSH_NOTIFICATIONS, Capability.LARGE_BATCHES);
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
+import java.util.ArrayList;
+import io.escrowmq.spi.storage.Capability;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,6 +35,20 @@ import org.junit.jupiter.api.Test;
  * Everything survives closing and opening again; an engine that is not persistent forgets it all.
  */
 public abstract class RestartContract extends StorageContract {
+
+  @Test
+  void aLargeBatchIsWholeAfterARestartWhereTheEngineTakesOne() {
+    boolean large = storage().capabilities().contains(Capability.LARGE_BATCHES);
+    int pairs = large ? WriteBatch.MAX_LARGE_MUTATIONS / 2 : 1;
+    List<Mutation> mutations = new ArrayList<>();
+    for (int i = 0; i < pairs; i++) {
+      mutations.addAll(List.of(appendOf(ORDERS, "m" + i), putOf("k" + i, "v")));
+    }
+    await(storage().write(new WriteBatch(mutations, Optional.empty(), false, large)));
+    fixture().reopen();
+    assertThat(texts(ORDERS)).hasSize(pairs).endsWith("m" + (pairs - 1));
+    assertThat(storage().tables().scan(TABLE, Bytes.EMPTY, Optional.empty(), pairs + 1)).hasSize(pairs);
+  }
 
   @Test
   void everyAnswerIsTheSameAfterARestart() {
