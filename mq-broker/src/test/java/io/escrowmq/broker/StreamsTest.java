@@ -8,10 +8,10 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
-import io.escrowmq.spi.protocol.streams.StreamServices;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -254,6 +254,7 @@ final class StreamsTest {
     assertThat(send(commit("app", row, newRows(0, 100, 7)))).isEqualTo(Commit.Verdict.APPLIED);
     assertThat(send(commit("app", next(row), rows(0, 100, 1, 7))))
         .isEqualTo(Commit.Verdict.APPLIED);
+    fixture.pass(Duration.ofSeconds(10));
     assertThat(desk().find("app").orElseThrow().refusal()).isEmpty();
 
     assertThat(state("other")).isEmpty();

@@ -29,7 +29,7 @@ record Commits(StreamEngine.World world) {
   private static final int LOOKED_UP_AT_ONCE = 64;
 
   Commit.Verdict apply(KnownApplication application, Commit commit, InetSocketAddress from) {
-    CommitRules.check(commit, application.row());
+    CommitRules.check(commit, application.row(), world.mostChanges());
     List<TaskName> names = commit.tasks().stream().map(it -> it.row().name()).toList();
     for (int attempt = 0; attempt < TRIES; attempt++) {
       StreamTables.TaskRows stored = world.tables().tasks(application.name(), names);
@@ -110,7 +110,8 @@ record Commits(StreamEngine.World world) {
     commit
         .letters()
         .forEach(letter -> batch.add(Letters.append(world, application.row(), letter, from)));
-    WriteBatch whole = new WriteBatch(batch, Optional.empty());
+    WriteBatch whole =
+        new WriteBatch(batch, Optional.empty(), false, batch.size() > WriteBatch.MAX_MUTATIONS);
     if (!Failures.await(
         world.inlet().write(whole, bytes + results.bytes(), WriteReceipt::applied))) {
       return false;

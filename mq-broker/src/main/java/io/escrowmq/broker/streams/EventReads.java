@@ -32,6 +32,9 @@ import java.util.Set;
  */
 record EventReads(
     StreamEngine.World world, Applications applications, Arrivals arrivals, long servingSinceMs) {
+  /** Of an event in an answer, besides its body and its texts. */
+  private static final int EVENT_BYTES = 32;
+
   private static final int MOST_CURSORS = StreamLimits.SOURCE_TASKS + Plan.MOST * Layout.PARTITIONS;
 
   ReadEvents.Answer read(KnownApplication application, ReadEvents request) {
@@ -139,7 +142,7 @@ record EventReads(
     return new ReadEvents.Answer(nowMs, servingSinceMs, revision, pages, tasks);
   }
 
-  /** The bytes that it has read. */
+  /** At most so many bytes they take in the answer. */
   private int read(
       KnownApplication application,
       ReadEvents.Cursor cursor,
@@ -148,6 +151,7 @@ record EventReads(
       List<ReadEvents.Event> into) {
     boolean retries = MessageOrigin.isRetry(queue.topic());
     int bytes = 0;
+    int storedBytes = 0;
     try (MessageBatch batch = world.side().log().read(queue, cursor.from(), limits)) {
       for (Message message : batch.messages()) {
         byte[] body = new byte[message.bodyLength()];
@@ -163,11 +167,12 @@ record EventReads(
                 key,
                 route,
                 body));
-        bytes += message.size();
+        bytes += body.length + 3 * (key.length() + route.length()) + EVENT_BYTES;
+        storedBytes += message.size();
       }
     }
     if (!cursor.handedOver()) {
-      world.side().handedOut(application.name(), queue.topic(), into.size(), bytes);
+      world.side().handedOut(application.name(), queue.topic(), into.size(), storedBytes);
     }
     return bytes;
   }

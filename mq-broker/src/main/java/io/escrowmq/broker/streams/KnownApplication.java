@@ -19,11 +19,11 @@ import java.util.function.Function;
  * they tell how far a task is at least, and never decide about a commit. Thread-safe.
  */
 final class KnownApplication {
+  /** An instance whose commit is refused tries again sooner than this. */
+  private static final long REFUSAL_TOLD_MS = 10_000;
+
   /** Held while its own row is written, or tasks change their owner. May be held during I/O. */
   final ReentrantLock changing = new ReentrantLock();
-
-  /** Why its last commit was refused; else empty. */
-  volatile String refusal = "";
 
   /** True once a commit has misreported the size of a row: from then on all are looked up. */
   volatile boolean distrusted;
@@ -33,6 +33,9 @@ final class KnownApplication {
   private final Map<QueueId, Long> shown = new ConcurrentHashMap<>();
   private volatile ApplicationRow row;
   private volatile long version;
+  private volatile Refusal refusal = new Refusal("", 0);
+
+  private record Refusal(String why, long steadyMs) {}
 
   KnownApplication(ApplicationRow row, long firstRevision) {
     this.assignment = new Assignment(firstRevision);
@@ -70,6 +73,16 @@ final class KnownApplication {
 
   Optional<TaskRow> task(TaskName name) {
     return Optional.ofNullable(rows.get(name));
+  }
+
+  void refused(String why, long steadyMs) {
+    refusal = new Refusal(why, steadyMs);
+  }
+
+  /** Why a commit was refused lately, whatever became of other instances' commits; else empty. */
+  String refusal(long steadyMs) {
+    Refusal last = refusal;
+    return steadyMs - last.steadyMs() < REFUSAL_TOLD_MS ? last.why() : "";
   }
 
   StateSize size() {

@@ -39,7 +39,7 @@ record StoredStreamDesk(StreamEngine.World world, Applications applications, Arr
   }
 
   private StreamApplication view(KnownApplication application) {
-    String refusal = application.refusal;
+    String refusal = application.refusal(world.steadyMs());
     try {
       long _ = applications.refresh(application);
     } catch (StreamRefusal e) {

@@ -13,9 +13,10 @@ import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
-import io.escrowmq.spi.protocol.streams.StreamServices;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -26,6 +27,7 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.stream.coordinator.StreamRefusal;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
@@ -69,6 +71,12 @@ public final class StreamEngine implements StreamServices {
 
     String broker() {
       return settings.name();
+    }
+
+    int mostChanges() {
+      return side.storage().capabilities().contains(Capability.LARGE_BATCHES)
+          ? StreamLimits.LARGE_COMMIT_CHANGES
+          : StreamLimits.COMMIT_CHANGES;
     }
 
     long nowMs() {
@@ -144,7 +152,8 @@ public final class StreamEngine implements StreamServices {
       return new Open.Answer(
           world.broker(),
           row.map(ApplicationRow::layout),
-          world.settings().limits().maxMessageBytes());
+          world.settings().limits().maxMessageBytes(),
+          world.mostChanges());
     });
   }
 
@@ -167,13 +176,10 @@ public final class StreamEngine implements StreamServices {
   public Commit.Verdict commit(Commit request, ClientConnection from) {
     KnownApplication application = applications.require(request.application(), request.id());
     try {
-      Commit.Verdict verdict =
-          serve(() -> commits.apply(application, request, from.remoteAddress()));
-      application.refusal = "";
-      return verdict;
+      return serve(() -> commits.apply(application, request, from.remoteAddress()));
     } catch (BrokerException e) {
       if (e.code().kind() == ErrorCode.Kind.USER) {
-        application.refusal = e.describe();
+        application.refused(e.describe(), world.steadyMs());
       }
       throw e;
     }

@@ -2,7 +2,6 @@ package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
-import io.escrowmq.spi.protocol.streams.StreamServices;
 
 /**
  * The door to the broker. Thread-safe.

@@ -1,7 +1,5 @@
-package io.escrowmq.spi.protocol.streams;
+package io.escrowmq.spi.protocol;
 
-import io.escrowmq.spi.protocol.ClientConnection;
-import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;

@@ -41,13 +41,13 @@ public final class CommitRules {
    *
    * @throws StreamRefusal which says what
    */
-  public static void check(Commit commit, ApplicationRow application) {
+  public static void check(Commit commit, ApplicationRow application, int mostChanges) {
     if (commit.tasks().isEmpty()
         || commit.tasks().stream().map(it -> it.row().name()).distinct().count()
             < commit.tasks().size()) {
       throw new StreamRefusal("a commit names at least one task, and each once", USE_THE_LIBRARY);
     }
-    within("a commit has %s messages and rows", commit.changes(), StreamLimits.COMMIT_CHANGES);
+    within("a commit has %s messages and rows", commit.changes(), mostChanges);
     long bytes = 0;
     for (Commit.Task task : commit.tasks()) {
       bytes += checked(task);
@@ -65,7 +65,7 @@ public final class CommitRules {
                 .formatted(application.name(), output.name()),
             "Stop the instances that have another topology.");
       }
-      bytes += output.body().length + output.key().length();
+      bytes += output.body().length + output.key().length() + StreamLimits.MESSAGE_BYTES;
     }
     bytes += commit.letters().stream().mapToLong(it -> it.body().length).sum();
     within("a commit has %s bytes", bytes, StreamLimits.COMMIT_BYTES);

@@ -16,18 +16,20 @@ public record Open(String application, Optional<Definition> definition) {
    *
    * @param broker its own name, whichever of its names was asked
    * @param mostBodyBytes of a message
+   * @param mostChanges of a commit
    */
-  public record Answer(String broker, Optional<Layout> layout, int mostBodyBytes) {
+  public record Answer(String broker, Optional<Layout> layout, int mostBodyBytes, int mostChanges) {
     public byte[] bytes() {
       return new ByteWriter(64)
           .text(broker)
           .optional(layout, Layout::write)
           .number(mostBodyBytes)
+          .number(mostChanges)
           .toArray();
     }
 
     public static Answer read(ByteReader in) {
-      return new Answer(in.text(), in.optional(Layout::read), in.count());
+      return new Answer(in.text(), in.optional(Layout::read), in.count(), in.count());
     }
   }
 

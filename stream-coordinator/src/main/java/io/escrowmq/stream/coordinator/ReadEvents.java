@@ -18,7 +18,7 @@ public record ReadEvents(
     boolean withTasks,
     List<Cursor> cursors) {
   /** Beyond it, an answer gets no further message. */
-  public static final int MOST_BYTES = 6 << 20;
+  public static final int MOST_BYTES = 10 << 20;
 
   /** The same in messages. */
   public static final int MOST_EVENTS = 65_536;

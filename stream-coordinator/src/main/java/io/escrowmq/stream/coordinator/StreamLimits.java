@@ -13,6 +13,14 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
   /** Messages and rows of state in one commit, and two for each task. */
   public static final int COMMIT_CHANGES = 4_000;
 
+  /**
+   * The same where the store takes large batches; they let a commit merge more changes of a key.
+   */
+  public static final int LARGE_COMMIT_CHANGES = 32_000;
+
+  /** What a message counts for, besides its body and key: what the broker adds to it. */
+  public static final int MESSAGE_BYTES = 384;
+
   /** Their bodies, keys and values. */
   public static final int COMMIT_BYTES = 8 << 20;
 

@@ -36,7 +36,7 @@ final class RequestsFuzzTest {
 
   private static Commit checked(Commit commit) {
     try {
-      CommitRules.check(commit, APPLICATION);
+      CommitRules.check(commit, APPLICATION, StreamLimits.COMMIT_CHANGES);
     } catch (StreamRefusal refusal) {
       assertThat(refusal.remedy()).isNotBlank();
     }

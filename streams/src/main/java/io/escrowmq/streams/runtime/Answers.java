@@ -36,6 +36,8 @@ final class Answers {
     if (failure instanceof StreamRefusal refusal) {
       return refusal.getMessage() + ". " + refusal.remedy();
     }
-    return failure instanceof ClientException ? "" + failure.getMessage() : failure.toString();
+    return failure instanceof ClientException || failure instanceof IllegalStateException
+        ? "" + failure.getMessage()
+        : failure.toString();
   }
 }

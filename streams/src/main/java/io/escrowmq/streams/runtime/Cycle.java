@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -24,8 +25,8 @@ final class Cycle {
 
   static final int EVENT_BYTES = StreamLimits.COMMIT_BYTES / 2 - (16 << 10);
 
-  /** The rest is for timers and tasks that only tell their watermarks. */
-  private static final int MOST_CHANGES = 3_850;
+  /** For tasks that only tell their watermarks. */
+  private static final int SPARE_CHANGES = 150;
 
   private static final int MOST_IN_MEMORY = 200_000;
   private static final int TRIES = 3;
@@ -91,9 +92,11 @@ final class Cycle {
     }
   }
 
-  /** What was handed to a step in memory. */
+  /** Gives out what was handed to a step in memory. */
   List<Handed> handedTo(String step) {
-    return inMemory.getOrDefault(step, List.of());
+    List<Handed> events = Objects.requireNonNullElse(inMemory.remove(step), List.of());
+    handedInMemory -= events.size();
+    return events;
   }
 
   /**
@@ -157,10 +160,14 @@ final class Cycle {
   /** How much of a commit it takes. */
   double fill() {
     double changes = state.rows() + outputs.count() + Commit.CHANGES_PER_TASK * changedTasks;
+    // A large commit holds others up: it is only for what a long cycle can merge.
+    double unmerged = outputs.unmerged();
     double bytes = (double) (state.bytes() + outputs.bytes());
     return Math.max(
-        Math.max(changes / MOST_CHANGES, bytes / StreamLimits.COMMIT_BYTES),
-        (double) handedInMemory / MOST_IN_MEMORY);
+        Math.max(
+            changes / (world.limits().mostChanges() - SPARE_CHANGES),
+            bytes / StreamLimits.COMMIT_BYTES),
+        Math.max(unmerged / StreamLimits.COMMIT_CHANGES, (double) handedInMemory / MOST_IN_MEMORY));
   }
 
   /** Ends it; empty if nothing was done. */

@@ -88,7 +88,7 @@ final class Cycles {
     for (Input input : share.queues()) {
       events += input.source.task().isParked() ? 0 : input.available();
     }
-    return events >= pace.events();
+    return events >= Pace.MOST;
   }
 
   /** Stores whose next timers have to be read. */
@@ -137,7 +137,31 @@ final class Cycles {
 
   private Optional<Commit> run(Cycle cycle, News home) {
     long beganMs = world.steadyMs().getAsLong();
-    allow();
+    holding = routing.plan(!cycle.single);
+    long nowMs = beganMs;
+    int taken = 0;
+    boolean more = true;
+    while (more) {
+      double fill = cycle.fill();
+      long roundMs = nowMs;
+      int events = round(cycle, home);
+      taken += events;
+      nowMs = world.steadyMs().getAsLong();
+      more =
+          !cycle.single
+              && events >= pace.events() / 2
+              && Pace.hasRoom(cycle.fill(), nowMs - beganMs);
+      pace.done(events, cycle.fill() - fill, nowMs - roundMs);
+    }
+    finish(cycle, share.sources());
+    finish(cycle, share.queues());
+    tellTime(taken > 0, nowMs);
+    return cycle.seal(share.tasks());
+  }
+
+  /** Takes some events through all steps; tells how many, with the timers. */
+  private int round(Cycle cycle, News home) {
+    int taken = allow();
     SourceRun sources = new SourceRun(world, cycle, routing, poisons);
     share.sources().forEach(sources::run);
     PartitionRun partitions =
@@ -151,23 +175,18 @@ final class Cycles {
         timers += partitions.run(timed, (pace.events() + 1) / 2 - timers);
       }
     }
-    int taken = timers + finish(cycle, share.sources()) + finish(cycle, share.queues());
-    long nowMs = world.steadyMs().getAsLong();
-    pace.done(taken, cycle.fill(), nowMs - beganMs);
-    tellTime(taken > 0, nowMs);
-    return cycle.seal(share.tasks());
+    return taken + timers;
   }
 
-  /** What is on its way goes first, so that queues do not grow. */
-  private void allow() {
-    holding = routing.plan(!pace.isSingle());
+  /** What is on its way goes first, so that queues do not grow. Tells how many are allowed. */
+  private int allow() {
     share.sources().forEach(it -> it.allowed = 0);
     share.queues().forEach(it -> it.allowed = 0);
     int forSources = pace.events() / 4;
     int left = forSources + Pace.allow(share.queues(), pace.events() - forSources, number);
     List<Input> sources =
         holding ? share.sources().stream().filter(this::isOfTable).toList() : share.sources();
-    Pace.allow(sources, left, number);
+    return pace.events() - Pace.allow(sources, left, number);
   }
 
   private boolean isOfTable(Input input) {
@@ -175,11 +194,9 @@ final class Cycles {
     return source != null && source.isTable();
   }
 
-  /** Tells how many events were taken. */
-  private int finish(Cycle cycle, List<Input> inputs) {
-    int taken = 0;
+  private void finish(Cycle cycle, List<Input> inputs) {
     for (Input input : inputs) {
-      taken += input.taken;
+
       input.dropTaken();
       if (input.bounds.gap
           && input.peek(0) == null
@@ -189,7 +206,6 @@ final class Cycles {
         cycle.changed(input.source.task());
       }
     }
-    return taken;
   }
 
   /** Offsets have no gaps: messages are missing, and results would be wrong without them. */

@@ -17,7 +17,7 @@ final class Feed {
 
   private static final int WAIT_WHILE_FULL_MS = 10;
   private static final int PAUSE_MS = 200;
-  private static final int ALL_BYTES = 32 << 20;
+  private static final int ALL_BYTES = 24 << 20;
 
   private final Lane.World world;
   private final String broker;
@@ -143,7 +143,9 @@ final class Feed {
   }
 
   private void send(int wantedWaitMs, long committedCycle) {
-    int mostBytes = Math.max(32 << 10, Math.min(2 << 20, ALL_BYTES / Math.max(1, inputs.size())));
+    // Most queues have nothing, so those that have share the room.
+    long behind = inputs.stream().filter(it -> it.lag() > 0).count();
+    int mostBytes = (int) Math.max(32 << 10, Math.min(5 << 20, ALL_BYTES / Math.max(1, behind)));
     List<ReadEvents.Cursor> cursors = new ArrayList<>(inputs.size());
     int waitMs = wantedWaitMs;
     for (Input input : inputs) {

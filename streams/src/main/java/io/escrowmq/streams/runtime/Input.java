@@ -14,12 +14,12 @@ final class Input {
   /** In place of a number that the next answer will tell. */
   private static final long UNKNOWN = Long.MAX_VALUE;
 
-  private static final int MOST_EVENTS = 16_384;
+  private static final int MOST_EVENTS = 32_768;
   private static final int EVENT_OVERHEAD_BYTES = 96;
 
   final Source source;
 
-  /** How many events the current cycle may take, and has taken. */
+  /** How many events the current round may take, and the cycle has taken. */
   int allowed;
 
   int taken;
@@ -117,8 +117,8 @@ final class Input {
 
   ReadEvents.Cursor cursor(int mostBytes) {
     boolean room =
-        events.size() < MOST_EVENTS / 2
-            && bytes < mostBytes / 2
+        events.size() <= MOST_EVENTS / 2
+            && bytes < mostBytes
             && !bounds.gap
             && !source.task().isParked();
     TaskName task = source.task().name();
@@ -128,7 +128,7 @@ final class Input {
         task.number(),
         position + events.size(),
         committed,
-        room ? MOST_EVENTS - events.size() : 0,
+        room ? MOST_EVENTS / 2 : 0,
         mostBytes);
   }
 

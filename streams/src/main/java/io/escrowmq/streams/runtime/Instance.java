@@ -126,14 +126,7 @@ public final class Instance {
         added.add(
             new Worker(wake ->
                 new Lane.World(
-                    program,
-                    settings,
-                    agreed,
-                    name,
-                    brokers,
-                    door.answer().mostBodyBytes(),
-                    steadyMs,
-                    wake))));
+                    program, settings, agreed, name, brokers, door.answer(), steadyMs, wake))));
     workers.addAll(added);
     return added;
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.StreamRefusal;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
@@ -59,6 +60,7 @@ final class Lane {
    *
    * @param home its broker
    * @param brokers all, by name; more may come
+   * @param limits of its broker
    * @param steadyMs a clock that nobody sets
    * @param wake tells the lane's thread that an answer is there
    */
@@ -68,9 +70,13 @@ final class Lane {
       Layout layout,
       String home,
       Map<String, StreamRequests> brokers,
-      int mostBodyBytes,
+      Open.Answer limits,
       LongSupplier steadyMs,
       Runnable wake) {
+    int mostBodyBytes() {
+      return limits.mostBodyBytes();
+    }
+
     StreamRequests broker(String name) {
       return requireNonNull(brokers.get(name));
     }

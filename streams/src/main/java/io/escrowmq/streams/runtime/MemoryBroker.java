@@ -10,6 +10,7 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
@@ -130,7 +131,11 @@ public final class MemoryBroker implements StreamRequests {
                 .forEach(step -> createTopic(row.handOverTopic(step), row.layout().partitions()));
             assignment.touch();
           });
-      return new Open.Answer(name, application.map(ApplicationRow::layout), MOST_BODY_BYTES);
+      return new Open.Answer(
+          name,
+          application.map(ApplicationRow::layout),
+          MOST_BODY_BYTES,
+          StreamLimits.COMMIT_CHANGES);
     });
   }
 
@@ -233,7 +238,7 @@ public final class MemoryBroker implements StreamRequests {
   @Override
   public CompletionStage<Commit.Verdict> commit(Commit request) {
     return answer(() -> {
-      CommitRules.check(request, application.orElseThrow());
+      CommitRules.check(request, application.orElseThrow(), StreamLimits.COMMIT_CHANGES);
       Commit.Verdict verdict =
           refusesCommit ? Commit.Verdict.FENCED : CommitRules.judge(request, tasks);
       refusesCommit = false;

@@ -3,6 +3,7 @@ package io.escrowmq.streams.runtime;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.StreamLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +41,8 @@ final class Outputs {
 
     /** With room for the ordering key. */
     private int sizeBytes() {
-      return body.length
+      return StreamLimits.MESSAGE_BYTES
+          + body.length
           + (whole != null ? whole.key().length() : requireNonNull(row).key().bytes().length + 64);
     }
 
@@ -87,6 +89,11 @@ final class Outputs {
 
   int count() {
     return kept.size() + letters.size();
+  }
+
+  /** Those that no later event can replace. */
+  int unmerged() {
+    return count() - latest.size();
   }
 
   long bytes() {

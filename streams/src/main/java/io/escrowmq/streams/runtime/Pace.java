@@ -3,17 +3,25 @@ package io.escrowmq.streams.runtime;
 import java.util.List;
 
 /**
- * How many events a cycle takes. Nobody knows beforehand how much they will write, so it goes by
- * the last cycle, and a cycle that turns out too large is done again with fewer. For one thread.
+ * How many events a round of a cycle takes through all steps. Nobody knows beforehand how much they
+ * will write, so it goes by the last round, and a cycle that turns out too large is done again with
+ * fewer. For one thread.
  */
 final class Pace {
   /** With fewer, events go one by one, and through the queues: then every commit fits. */
   private static final int FEWEST = 8;
 
-  private static final int MOST = 32_768;
+  /** Few enough for what they become to be garbage before the collector has to move it. */
+  static final int MOST = 2_048;
+
   private static final int GROWTH = 4;
-  private static final double WANTED_FILL = 0.8;
-  private static final double WANTED_MS = 200;
+  private static final double WANTED_FILL = 0.15;
+  private static final double WANTED_MS = 100;
+
+  /** A cycle has no further round beyond these. */
+  private static final double FULL = 0.75;
+
+  private static final long LONGEST_MS = 500;
 
   private int events = 64;
   private int singlesLeft;
@@ -27,7 +35,7 @@ final class Pace {
   }
 
   /**
-   * A cycle has ended.
+   * A round has ended.
    *
    * @param fill how much of a commit it took, 0 to 1
    */
@@ -36,9 +44,14 @@ final class Pace {
       singlesLeft -= Math.min(1, taken);
     } else if (taken >= events / 2 || tookMs > WANTED_MS) {
       double factor =
-          Math.min(GROWTH, Math.min(WANTED_FILL / fill, WANTED_MS / (double) (tookMs + 1)));
+          Math.min(
+              GROWTH, Math.min(WANTED_FILL / Math.max(0, fill), WANTED_MS / (double) (tookMs + 1)));
       events = (int) Math.max(FEWEST, Math.min(MOST, taken * factor));
     }
+  }
+
+  static boolean hasRoom(double fill, long tookMs) {
+    return fill < FULL && tookMs < LONGEST_MS;
   }
 
   /** A cycle was too large. */

@@ -16,7 +16,7 @@ record SourceRun(Lane.World world, Cycle cycle, Routing routing, Poisons poisons
   void run(Input input) {
     Task task = input.source.task();
     int arrival = cycle.watermarkOf(TaskRow.ARRIVAL);
-    while (input.taken < input.allowed && !task.isParked()) {
+    for (int left = input.allowed; left > 0 && !task.isParked(); left--) {
       ReadEvents.Event event = requireNonNull(input.peek(0));
       // A message that was stored while the clock was ahead has arrived all the same.
       long arrivedMs = Math.min(event.storedMs(), cycle.nowMs);

@@ -3,7 +3,7 @@ package io.escrowmq.protocol.remoting;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.streams.StreamServices;
+import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.stream.coordinator.ByteReader;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;

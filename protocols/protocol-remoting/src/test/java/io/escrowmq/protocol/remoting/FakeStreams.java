@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.spi.protocol.ClientConnection;
-import io.escrowmq.spi.protocol.streams.StreamServices;
+import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
@@ -18,7 +18,7 @@ final class FakeStreams implements StreamServices {
 
   @Override
   public Open.Answer open(Open request) {
-    return new Open.Answer("b", Optional.empty(), 1);
+    return new Open.Answer("b", Optional.empty(), 1, 1);
   }
 
   @Override

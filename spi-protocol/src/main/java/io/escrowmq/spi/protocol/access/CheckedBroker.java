@@ -8,11 +8,11 @@ import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Resource;
-import io.escrowmq.spi.protocol.streams.StreamServices;
 
 /**
  * A broker's services for one caller. Who it is and who may log in is for everybody: without that

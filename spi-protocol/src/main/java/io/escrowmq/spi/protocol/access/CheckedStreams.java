@@ -1,8 +1,8 @@
 package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.security.Action;
-import io.escrowmq.spi.protocol.streams.StreamServices;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;

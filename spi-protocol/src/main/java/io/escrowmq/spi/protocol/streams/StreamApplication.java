@@ -16,7 +16,7 @@ import java.util.Map;
  * @param tasks those that are at home here, sorted
  * @param backlogs what waits here, for each task that has any; a partition may be at home on
  *     another broker
- * @param refusal why its last commit was refused, with the remedy; empty if it was not
+ * @param refusal why a commit was refused in the last seconds, with the remedy; empty if none was
  */
 public record StreamApplication(
     ApplicationRow row,
