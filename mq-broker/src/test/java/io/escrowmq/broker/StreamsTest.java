@@ -9,6 +9,7 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.StreamServices;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -335,6 +337,54 @@ final class StreamsTest {
     assertThat(fixture.messages("app:by-key:" + ID, 1)).isEmpty();
     assertThat(fixture.bodies("out", 0)).containsExactly("stays");
     open("app", plan("elsewhere", "out"));
+  }
+
+  @Test
+  void rightsGoOnDependingOnAnInputThatWasDropped() {
+    open("app", new Plan(List.of("in", "secret"), List.of(), List.of(), "", ""));
+    open("app", PLAN);
+    fixture.restart();
+    assertThat(streams().inputs("app")).containsExactly("in", "secret");
+  }
+
+  @Test
+  void aMessageWhosePropertiesAreAtTheLimitBecomesADeadLetterToo() {
+    fixture.send(
+        Requests.to("in")
+            .property("note", "n".repeat(32_500))
+            .property("shop", "7")
+            .body("unreadable"));
+    Commit.Letter letter = new Commit.Letter(SOURCE, 0, "", new byte[0], "ä".repeat(1_500));
+    send(
+        new Commit(
+            "app",
+            ID,
+            List.of(new Commit.Task(next(taken("app", SOURCE)), List.of())),
+            List.of(),
+            List.of(letter)));
+    assertThat(fixture.messages("%DLQ%app", 0))
+        .singleElement()
+        .satisfies(it -> {
+          assertThat(it.property("shop")).contains("7");
+          assertThat(it.property("EMQ_STREAM_CAUSE")).contains(letter.cause());
+        });
+  }
+
+  @Test
+  void aTopicForPlainMessagesTakesKeyedResultsAndOneForTransactionsIsRefusedAtTheStart() {
+    Consumer<String> type =
+        kind ->
+            fixture
+                .broker
+                .topics()
+                .createOrUpdate(
+                    new TopicConfig("out", 1, 1, 6, 0, false, Map.of("message.type", kind)));
+    type.accept("NORMAL");
+    assertThat(
+            send(commit("app", taken("app", PARTITION), List.of(), result("out", "card", "alert"))))
+        .isEqualTo(Commit.Verdict.APPLIED);
+    type.accept("TRANSACTION");
+    refused("TRANSACTION", () -> open("app", PLAN));
   }
 
   @Test

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class RunningStreams implements Streams {
   private static final Logger log = LoggerFactory.getLogger(Streams.class);
   private static final long SEARCH_MS = 500;
-  private static final long NEW_BROKERS_MS = 30_000;
+  private static final long NEW_BROKERS_MS = 5_000;
   private static final long CLOSING_MS = 20_000;
 
   private final Graph graph;

@@ -183,6 +183,70 @@ final class FailuresTest {
   }
 
   @Test
+  void aWindowThatIsClosedStaysSoWhileThoseOfOtherKeysAwaitTheirTurn() {
+    topology.stream("in", TEXT)
+        .keyBy("by-text", it -> it, TEXT)
+        .window(Windows.tumbling(Duration.ofSeconds(1)))
+        .whenClosed()
+        .count("counts")
+        .changes()
+        .to("out");
+    Lab lab = new Lab(1, "in");
+    Instance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
+    Runnable sendAll =
+        () ->
+            IntStream.range(0, 6_000)
+                .forEach(it -> lab.broker(0).append("in", 0, "", 1_000_000, TEXT.encode("k" + it)));
+    sendAll.run();
+    lab.settle();
+    lab.nowMs += 60_000;
+    for (int step = 0; step < 100 && lab.texts("out").isEmpty(); step++) {
+      lab.step(worker);
+    }
+    assertThat(lab.texts("out")).hasSizeBetween(1, 5_999);
+    sendAll.run();
+    lab.settle();
+    assertThat(lab.texts("out")).hasSize(6_000);
+  }
+
+  @Test
+  void stateDoesNotGrowWithABacklog() {
+    topology.stream("in", TEXT)
+        .keyBy("by-text", it -> it, TEXT)
+        .window(Windows.trailing(Duration.ofMillis(1)).grace(Duration.ZERO))
+        .count("counts");
+    Lab lab = new Lab(1);
+    lab.broker(0).createTopic("in", 1);
+    IntStream.range(0, 30_000)
+        .forEach(it -> lab.broker(0).append("in", 0, "", it, TEXT.encode("k" + it % 9)));
+    Instance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
+    for (int step = 0; step < 200; step++) {
+      lab.step(worker);
+      assertThat(lab.broker(0).size().rows()).isLessThan(8_000);
+    }
+    assertThat(lab.tasks().get(0).counts().events()).isEqualTo(30_000);
+  }
+
+  @Test
+  void anInstanceWaitsForABrokerThatCameLaterAndIsAway() {
+    Topology counting = version("in", it -> it.count("counts").to("out"));
+    Lab lab = new Lab(1, "in");
+    lab.start(counting, OnPoison.STOP);
+    lab.killAll();
+    lab.brokers.add(new MemoryBroker("later", () -> Instant.EPOCH));
+    lab.broker(1).createTopic("in", 1);
+    lab.broker(1).append("in", 0, "", 0, TEXT.encode("a"));
+    lab.start(counting, OnPoison.STOP);
+    lab.settle();
+    assertThat(lab.texts("out")).containsExactly("1");
+    lab.killAll();
+    lab.brokers.remove(1);
+    Instance without = lab.start(counting, OnPoison.STOP);
+    lab.settle();
+    assertThat(without.trouble()).get().asString().contains("no name server knows broker later");
+  }
+
+  @Test
   void messagesThatWereDeletedUnreadParkTheTaskUntilAnOperatorGivesThemUp() {
     topology.stream("in", TEXT).to("out");
     Lab lab = new Lab(1, "in");

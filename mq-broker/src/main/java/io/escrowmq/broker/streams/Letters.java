@@ -1,9 +1,12 @@
 package io.escrowmq.broker.streams;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageBuilder;
+import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -13,7 +16,10 @@ import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StreamRefusal;
 import io.escrowmq.stream.coordinator.TaskName;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Dead letters of stream applications, and their way back. Stateless. */
 final class Letters {
@@ -22,6 +28,9 @@ final class Letters {
 
   private static final String CAUSE = "EMQ_STREAM_CAUSE";
   private static final int LONGEST_TEXT = 2_000;
+
+  /** Leaves room for the longest cause, and for where the message came from. */
+  private static final int MOST_KEPT_BYTES = MessageFormat.MAX_PROPERTIES_BYTES - 4 * LONGEST_TEXT;
 
   private Letters() {}
 
@@ -35,8 +44,8 @@ final class Letters {
         letter.route().isEmpty()
             ? original(world, application, letter)
             : handedOver(application, letter, from);
-    String text = MessageProperties.set(failed.propertiesText(), CAUSE, checked(letter.cause()));
-    if (failed.uniqueKey().isEmpty()) {
+    String text = MessageProperties.set(fitting(failed), CAUSE, checked(letter.cause()));
+    if (MessageProperties.find(text, MessageProperties.UNIQUE_KEY).isEmpty()) {
       text = MessageProperties.set(text, MessageProperties.UNIQUE_KEY, world.ids().uniqueKey());
     }
     if (letter.route().isEmpty() && !MessageOrigin.isRetry(failed.topic())) {
@@ -48,6 +57,23 @@ final class Letters {
             .build()
             .stamped(failed.queueOffset(), failed.position(), 0);
     return world.side().redelivery().deadLetterOf(application.name(), told);
+  }
+
+  /** Its properties; without the longest ones, where a letter would have no room for its own. */
+  private static String fitting(Message failed) {
+    Map<String, String> properties =
+        new LinkedHashMap<>(MessageProperties.parse(failed.propertiesText()));
+    int bytes = failed.propertiesText().getBytes(UTF_8).length;
+    Comparator<Map.Entry<String, String>> longestFirst =
+        Comparator.comparingInt(it -> -it.getKey().length() - it.getValue().length());
+    for (Map.Entry<String, String> one :
+        Map.copyOf(properties).entrySet().stream().sorted(longestFirst).toList()) {
+      if (bytes > MOST_KEPT_BYTES) {
+        properties.remove(one.getKey());
+        bytes -= (one.getKey() + one.getValue()).getBytes(UTF_8).length + 2;
+      }
+    }
+    return MessageProperties.format(properties);
   }
 
   private static Message original(

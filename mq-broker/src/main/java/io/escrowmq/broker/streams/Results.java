@@ -16,15 +16,11 @@ import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Commit;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /** Makes the messages of one commit. Not thread-safe. */
 final class Results {
   private static final PropertyScan PLAIN = new PropertyScan("");
-  private static final PropertyScan ORDERED =
-      new PropertyScan(MessageProperties.append("", PropertyNames.ORDERING_KEY, "key"));
 
   private final StreamEngine.World world;
   private final ApplicationRow application;
@@ -38,7 +34,7 @@ final class Results {
   /** A topic, and what it has got. */
   private static final class Target {
     private final TopicConfig topic;
-    private final Set<PropertyScan> kinds = new HashSet<>();
+
     private long messages;
     private long bytes;
 
@@ -64,10 +60,7 @@ final class Results {
     }
     Target target = topics.computeIfAbsent(output.name(), this::target);
     String key = output.key();
-    PropertyScan kind = key.isEmpty() ? PLAIN : ORDERED;
-    if (target.kinds.add(kind)) {
-      checks.checkKind(target.topic, kind);
-    }
+
     String own =
         key.isEmpty()
             ? ""
@@ -76,7 +69,7 @@ final class Results {
     Mutation.Append append =
         append(
             new QueueId(output.name(), Math.abs(output.queue() % target.topic.writeQueues())),
-            properties.of(own, kind, world.ids().uniqueKey()));
+            properties.of(own, PLAIN, world.ids().uniqueKey()));
     target.messages++;
     target.bytes += append.message().size();
     return append;
@@ -93,7 +86,13 @@ final class Results {
     TopicConfig there =
         topic != null ? topic : Failures.await(world.topics().createForSend(name, "", 0));
     Topics.requireWritable(there);
+    checkKind(checks, there);
     return new Target(there);
+  }
+
+  /** A topic for plain messages takes results with a key too: their sender has not chosen it. */
+  static void checkKind(SendChecks checks, TopicConfig topic) {
+    checks.checkKind(topic, PLAIN);
   }
 
   long bytes() {

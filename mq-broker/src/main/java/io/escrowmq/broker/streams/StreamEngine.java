@@ -24,7 +24,6 @@ import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Assignment;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
-import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StreamLimits;
@@ -137,8 +136,8 @@ public final class StreamEngine implements StreamServices {
   }
 
   @Override
-  public Optional<Plan> plan(String application) {
-    return applications.find(application).map(it -> it.row().plan());
+  public List<String> inputs(String application) {
+    return applications.find(application).map(it -> it.row().everyInput()).orElse(List.of());
   }
 
   @Override

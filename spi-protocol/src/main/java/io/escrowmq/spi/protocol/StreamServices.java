@@ -2,12 +2,11 @@ package io.escrowmq.spi.protocol;
 
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
-import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
-import java.util.Optional;
+import java.util.List;
 
 /**
  * The broker's side of {@link StreamRequests}, which says what each call is for. Thread-safe;
@@ -33,6 +32,9 @@ public interface StreamServices {
   /** One atomic write. */
   Commit.Verdict commit(Commit request, ClientConnection from);
 
-  /** What the application reads and writes, on which rights depend. From memory. */
-  Optional<Plan> plan(String application);
+  /**
+   * The topics that the application reads or has read, on which rights depend; none if it is
+   * unknown. From memory.
+   */
+  List<String> inputs(String application);
 }

@@ -15,10 +15,16 @@ import java.util.stream.Stream;
  *
  * @param plan of the instance that started last
  * @param retired steps of earlier plans, whose state is still there
+ * @param formerInputs topics that earlier plans read: state may have been made of them
  * @param resetting true from the beginning of a reset on
  */
 public record ApplicationRow(
-    String name, Layout layout, Plan plan, List<Plan.Step> retired, boolean resetting) {
+    String name,
+    Layout layout,
+    Plan plan,
+    List<Plan.Step> retired,
+    List<String> formerInputs,
+    boolean resetting) {
   private static final int VERSION = 1;
   private static final int MOST_BYTES = 256 << 10;
 
@@ -37,8 +43,9 @@ public record ApplicationRow(
     ApplicationRow row =
         stored
             .map(it -> it.following(wanted))
-            .orElseGet(
-                () -> new ApplicationRow(name, wanted.layout(), wanted.plan(), List.of(), false));
+            .orElseGet(() ->
+                new ApplicationRow(
+                    name, wanted.layout(), wanted.plan(), List.of(), List.of(), false));
     if (row.bytes().length > MOST_BYTES) {
       throw new StreamRefusal(
           "the topology of " + name + " takes more than 256 KiB to describe", "Split it.");
@@ -90,7 +97,8 @@ public record ApplicationRow(
       }
     }
     Layout known = wanted.layout().complete() ? layout.completed() : layout;
-    return new ApplicationRow(name, known, next, List.copyOf(former.values()), false);
+    List<String> dropped = everyInput().stream().filter(it -> !next.inputs().contains(it)).toList();
+    return new ApplicationRow(name, known, next, List.copyOf(former.values()), dropped, false);
   }
 
   /** Refuses an application that is half forgotten. */
@@ -103,7 +111,12 @@ public record ApplicationRow(
   }
 
   public ApplicationRow beingReset() {
-    return new ApplicationRow(name, layout, plan, retired, true);
+    return new ApplicationRow(name, layout, plan, retired, formerInputs, true);
+  }
+
+  /** All topics that its state may have been made of. */
+  public List<String> everyInput() {
+    return Stream.concat(plan.inputs().stream(), formerInputs.stream()).toList();
   }
 
   /** Those of the plan, and the retired ones. */
@@ -147,13 +160,13 @@ public record ApplicationRow(
     ByteWriter out = new ByteWriter(1024).number(VERSION).text(name);
     layout.write(out);
     plan.write(out);
-    return out.list(retired, Plan.Step::write).flag(resetting).toArray();
+    return out.list(retired, Plan.Step::write).texts(formerInputs).flag(resetting).toArray();
   }
 
   /** As it was stored. */
   public static ApplicationRow of(byte[] bytes) {
     ByteReader in = new ByteReader(bytes).version(VERSION);
     return new ApplicationRow(
-        in.text(), Layout.read(in), Plan.read(in), in.list(Plan.Step::read), in.flag());
+        in.text(), Layout.read(in), Plan.read(in), in.list(Plan.Step::read), in.texts(), in.flag());
   }
 }

@@ -24,7 +24,7 @@ final class RequestsFuzzTest {
           "text",
           "drawing");
   private static final ApplicationRow APPLICATION =
-      new ApplicationRow("app", LAYOUT, PLAN, List.of(), false);
+      new ApplicationRow("app", LAYOUT, PLAN, List.of(), List.of(), false);
 
   private static final List<UnaryOperator<byte[]>> REQUESTS =
       List.of(

@@ -48,6 +48,7 @@ final class StoredRowsTest {
             new Layout("1", List.of("b"), 32, true),
             plan,
             List.of(new Plan.Step("r", "c", false)),
+            List.of("f"),
             false);
     String stored =
         "02"
@@ -58,6 +59,7 @@ final class StoredRowsTest {
             + "020273026b02"
             + "02740264"
             + "020272026300"
+            + "020266"
             + "00";
     assertThat(HexFormat.of().formatHex(row.bytes())).isEqualTo(stored);
     assertThat(ApplicationRow.of(HexFormat.of().parseHex(stored))).isEqualTo(row);

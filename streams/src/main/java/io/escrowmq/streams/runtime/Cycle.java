@@ -43,7 +43,7 @@ final class Cycle {
   final Outputs outputs;
 
   private final Lane.World world;
-  private final Routing routing;
+  final Routing routing;
   private final Map<String, List<Handed>> inMemory = new HashMap<>();
   private final List<Map.Entry<String, Handed>> ofEvent = new ArrayList<>();
   private final Set<Input> written = new HashSet<>();

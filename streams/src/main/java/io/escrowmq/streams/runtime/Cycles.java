@@ -161,7 +161,8 @@ final class Cycles {
 
   /** Takes some events through all steps; tells how many, with the timers. */
   private int round(Cycle cycle, News home) {
-    int taken = allow();
+    // Timers delete state: were they to fall behind the events, it would grow without end.
+    int taken = allow(!cycle.single && routing.hasDueTimers() ? 0 : pace.events());
     SourceRun sources = new SourceRun(world, cycle, routing, poisons);
     share.sources().forEach(sources::run);
     PartitionRun partitions =
@@ -172,21 +173,23 @@ final class Cycles {
       if (step instanceof Program.HandOver handOver) {
         partitions.run(handOver, new Watermarks(share.tasks(), world.program(), routing, home));
       } else if (step instanceof Program.Timed timed) {
-        timers += partitions.run(timed, (pace.events() + 1) / 2 - timers);
+        timers +=
+            partitions.run(
+                timed, Math.max((pace.events() + 1) / 2, pace.events() - taken) - timers);
       }
     }
     return taken + timers;
   }
 
   /** What is on its way goes first, so that queues do not grow. Tells how many are allowed. */
-  private int allow() {
+  private int allow(int events) {
     share.sources().forEach(it -> it.allowed = 0);
     share.queues().forEach(it -> it.allowed = 0);
-    int forSources = pace.events() / 4;
-    int left = forSources + Pace.allow(share.queues(), pace.events() - forSources, number);
+    int forSources = events / 4;
+    int left = forSources + Pace.allow(share.queues(), events - forSources, number);
     List<Input> sources =
         holding ? share.sources().stream().filter(this::isOfTable).toList() : share.sources();
-    return pace.events() - Pace.allow(sources, left, number);
+    return events - Pace.allow(sources, left, number);
   }
 
   private boolean isOfTable(Input input) {

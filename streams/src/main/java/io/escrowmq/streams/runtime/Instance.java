@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One instance of an application, without threads: who has it drives its lanes. Thread-safe. */
 public final class Instance {
+  /** A lane that is busy for longer hangs, and its lease is left to end. */
+  private static final long LONGEST_STEP_MS = 300_000;
+
   private final Program program;
   private final Settings settings;
   private final Supplier<List<StreamRequests>> doors;
@@ -52,6 +55,9 @@ public final class Instance {
     private final Semaphore news = new Semaphore(0);
     private final Lane lane;
 
+    /** When the step in hand began. */
+    private volatile long busySinceMs = Long.MAX_VALUE;
+
     private Worker(Function<Runnable, Lane.World> world) {
       lane = new Lane(world.apply(news::release));
     }
@@ -63,7 +69,12 @@ public final class Instance {
     /** Does what can be done now; false if it has to wait. May block. */
     public boolean step() {
       news.drainPermits();
-      return lane.step();
+      busySinceMs = lane.world().steadyMs().getAsLong();
+      try {
+        return lane.step();
+      } finally {
+        busySinceMs = Long.MAX_VALUE;
+      }
     }
 
     /** Until an answer has come, or a moment has passed. */
@@ -78,7 +89,21 @@ public final class Instance {
 
     /** Renews the lease. For any thread; does not block. A failure shows in the lane's requests. */
     public void stay() {
-      lane.world().take(Take.Wish.STAY, List.of());
+      if (!hangs()) {
+        lane.world().take(Take.Wish.STAY, List.of());
+      }
+    }
+
+    private boolean hangs() {
+      return busySinceMs < lane.world().steadyMs().getAsLong() - LONGEST_STEP_MS;
+    }
+
+    private String trouble() {
+      return hangs()
+          ? "a function has not returned for five minutes, so the tasks on "
+              + broker()
+              + " are given up"
+          : lane.trouble();
     }
 
     /** Waits for its last commit, and gives the tasks back. */
@@ -105,6 +130,9 @@ public final class Instance {
    * @return the new lanes
    */
   public synchronized List<Worker> meet() {
+    if (workers.stream().anyMatch(it -> it.lane.isReplaced())) {
+      return List.of(); // a new broker must not learn the old topology
+    }
     Map<String, Door> met = new TreeMap<>();
     for (StreamRequests door : doors.get()) {
       if (!brokers.containsValue(door)) {
@@ -214,7 +242,7 @@ public final class Instance {
 
   /** Why a lane does not get on. */
   public Optional<String> trouble() {
-    return workers.stream().map(it -> it.lane.trouble()).filter(it -> !it.isEmpty()).findFirst();
+    return workers.stream().map(Worker::trouble).filter(it -> !it.isEmpty()).findFirst();
   }
 
   /** What is committed of a key; blocks. */

@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Lane {
   private static final Logger log = LoggerFactory.getLogger(Lane.class);
+  private static final String REPLACED =
+      "an instance with another topology has started since, and has taken over";
   private static final long PAUSE_MS = 200;
   private static final long PAUSE_IF_REFUSED_MS = 2_000;
 
@@ -136,6 +138,11 @@ final class Lane {
   /** Why it does not get on; else empty. For any thread. */
   String trouble() {
     return trouble;
+  }
+
+  /** For any thread. */
+  boolean isReplaced() {
+    return trouble.startsWith(REPLACED);
   }
 
   /** Does what can be done now; false if it has to wait for an answer or for time. May block. */
@@ -263,8 +270,17 @@ final class Lane {
             world.take(Take.Wish.SHARE, tasks.values().stream().map(Task::held).toList()));
     if (answer.replaced()) {
       throw new StreamRefusal(
-          "an instance with another topology has started since, and has taken over",
-          "Stop this instance; or start it again, to have its topology run.");
+          REPLACED, "Stop this instance; or start it again, to have its topology run.");
+    }
+    for (TaskRow row : answer.tasks()) {
+      // Without its events, windows would close too early.
+      Optional<String> missing = Task.missingBroker(row, feeds.keySet());
+      if (missing.isPresent()) {
+        throw new IllegalStateException(
+            "no name server knows broker "
+                + missing.get()
+                + ", which has events of this application");
+      }
     }
     Map<TaskName, Task> before = new HashMap<>(tasks);
     tasks

@@ -143,11 +143,11 @@ record PartitionRun(
 
   /** Tells how many timers it has taken, of at most so many. */
   int run(Program.Timed step, int most) {
-    int[] inputs = step.inputs().stream().mapToInt(cycle::watermarkOf).toArray();
+
     int wanted = 0;
     for (Task task : partitions) {
       StorePart part = task.part(step.store());
-      long untilMs = lowest(task, inputs);
+      long untilMs = routing.reached(task, step.store());
       for (Timers.Timer timer : part.timers.earliest()) {
         if (task.isParked() || timer.dueMs() > untilMs || wanted++ >= most) {
           break;
@@ -158,17 +158,10 @@ record PartitionRun(
     memory.load(!cycle.single);
     int taken = 0;
     for (Task task : partitions) {
-      taken += fire(step, task.part(step.store()), lowest(task, inputs), most - taken);
+      taken +=
+          fire(step, task.part(step.store()), routing.reached(task, step.store()), most - taken);
     }
     return taken;
-  }
-
-  private static long lowest(Task task, int[] watermarks) {
-    long time = Long.MAX_VALUE;
-    for (int watermark : watermarks) {
-      time = Math.min(time, task.now.watermarks[watermark]);
-    }
-    return time;
   }
 
   private int fire(Program.Timed step, StorePart part, long untilMs, int most) {

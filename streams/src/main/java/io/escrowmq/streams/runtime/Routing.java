@@ -25,6 +25,7 @@ final class Routing {
   private final Map<String, Program.HandOver> steps = new HashMap<>();
   private final Map<String, boolean[]> direct = new HashMap<>();
   private final Map<String, Long> detourUntil = new HashMap<>();
+  private final Map<Store, int[]> awaited = new HashMap<>();
   private final @Nullable Task[] partitions;
   private long round;
   private long holdFrom;
@@ -35,6 +36,13 @@ final class Routing {
     for (Program.HandOver step : program.handOvers()) {
       steps.put(step.name(), step);
       direct.put(step.name(), new boolean[partitionCount]);
+    }
+    for (Program.Step step : program.steps()) {
+      if (step instanceof Program.Timed timed) {
+        awaited.put(
+            timed.store(),
+            timed.inputs().stream().mapToInt(program.watermarks()::indexOf).toArray());
+      }
     }
   }
 
@@ -51,6 +59,29 @@ final class Routing {
       throw new IllegalArgumentException("the topology has no step " + name);
     }
     return step;
+  }
+
+  /** The time that all ways to a store have reached. */
+  long reached(Task task, Store store) {
+    long time = Long.MAX_VALUE;
+    for (int watermark : requireNonNull(awaited.get(store))) {
+      time = Math.min(time, task.now.watermarks[watermark]);
+    }
+    return time;
+  }
+
+  /** True if a partition that runs has timers that are due. */
+  boolean hasDueTimers() {
+    for (Store store : awaited.keySet()) {
+      for (Task task : partitions) {
+        if (task != null
+            && !task.isParked()
+            && task.part(store).timers.firstDueMs() <= reached(task, store)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   Task owner(Key key) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A task that this instance has. For the thread of its lane, except {@link #status}. */
@@ -107,6 +108,15 @@ final class Task {
 
   Take.Held held() {
     return Take.Held.of(row);
+  }
+
+  /** A broker of which its row has a position, and that is not among these. */
+  static Optional<String> missingBroker(TaskRow row, Set<String> brokers) {
+    return row.progress().positions().keySet().stream()
+        .filter(input -> !input.equals(TaskRow.SOURCE))
+        .map(input -> input.substring(input.indexOf('/') + 1))
+        .filter(broker -> !brokers.contains(broker))
+        .findFirst();
   }
 
   boolean isParked() {

@@ -96,9 +96,12 @@ public final class Work {
     cycle.state.set(task.part(store), state, slot, value);
   }
 
-  /** Up to which all that was due in the store is done; very low if time has not begun. */
+  /**
+   * What is due until then is closed, whether its timer has had its turn or not; very low if time
+   * has not begun.
+   */
   public long watermark(Store store) {
-    return task.now.watermarks[cycle.watermarkOf(store.name())];
+    return cycle.routing.reached(task, store);
   }
 
   /** Counts the event as late. */

@@ -42,7 +42,7 @@ final class FakeStreams implements StreamServices {
   }
 
   @Override
-  public Optional<Plan> plan(String application) {
-    return Optional.of(PLAN);
+  public List<String> inputs(String application) {
+    return PLAN.inputs();
   }
 }

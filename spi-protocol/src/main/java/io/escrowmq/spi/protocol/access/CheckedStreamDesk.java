@@ -48,7 +48,7 @@ record CheckedStreamDesk(StreamDesk desk, Access access) implements StreamDesk {
   private Optional<String> denial(StreamApplication application, Set<Action> anyOf) {
     return Stream.concat(
             Stream.of(Resource.group(application.name())),
-            application.row().plan().inputs().stream().map(Resource::topic))
+            application.row().everyInput().stream().map(Resource::topic))
         .flatMap(thing -> access.denial(thing, anyOf).stream())
         .findFirst();
   }

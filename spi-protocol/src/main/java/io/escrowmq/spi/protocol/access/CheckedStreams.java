@@ -5,12 +5,10 @@ import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
-import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.Take;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -67,14 +65,14 @@ record CheckedStreams(StreamServices streams, Access access) implements StreamSe
   }
 
   @Override
-  public Optional<Plan> plan(String application) {
+  public List<String> inputs(String application) {
     requireToRead(application);
-    return streams.plan(application);
+    return streams.inputs(application);
   }
 
   private void requireToRead(String application) {
     access.requireGroup(application, Access.SUB);
-    streams.plan(application).ifPresent(plan -> require(plan.inputs(), Access.SUB));
+    require(streams.inputs(application), Access.SUB);
   }
 
   private void require(List<String> topics, Set<Action> anyOf) {
