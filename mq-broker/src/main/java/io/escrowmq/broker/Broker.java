@@ -11,6 +11,7 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ConsumeServices;
+import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
@@ -169,6 +170,11 @@ public final class Broker implements BrokerServices, AutoCloseable {
   /** Begins to move what applications left. Once, when clients can reach the broker. */
   public void startMoving() {
     intakes.start();
+  }
+
+  /** What protocols for devices need beside the usual services. */
+  public DeviceServices devices() {
+    return parts.devices.with(as(Caller.NOBODY));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.consuming.Consuming;
+import io.escrowmq.broker.devices.Devices;
 import io.escrowmq.broker.filter.Filters;
 import io.escrowmq.broker.intake.IntakeMessages;
 import io.escrowmq.broker.intake.IntakeMover;
@@ -57,8 +58,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,11 +78,13 @@ final class BrokerParts {
   final Groups groups;
   final Offsets offsets;
   final Operations operations;
+  final Devices devices;
   private final SagaEngine sagas;
   private final Housekeeping housekeeping;
   private final Rates rates;
-  private final AtomicBoolean closed = new AtomicBoolean();
-  private volatile Registration arrivals = () -> {};
+
+  /** Null once the broker is closed. */
+  private final AtomicReference<@Nullable Registration> arrivals = new AtomicReference<>(() -> {});
 
   BrokerParts(BrokerCore core) {
     this.core = core;
@@ -106,28 +109,24 @@ final class BrokerParts {
                 core.topics(), inlet, encoder, delayed, sendBacks, core.counters()),
             times,
             core.registry().table());
-    sending =
-        new Sending(
-            new Sending.Parts(
-                core.gate(),
-                core.topics(),
-                core.registry().table(),
-                inlet,
-                encoder,
-                core.ids(),
-                delayed,
-                new KeyedMessages(core.storage(), core.background(), inlet, delayed),
-                new RepeatedSends(core.storage(), core.background(), core.ids(), core.counters()),
-                new Transactions(
-                    core.coordinator(), core.gate(), encoder, core.checks(), acknowledged),
-                redelivery,
-                new Replies(core.registry().clients(), encoder, time, core.authority()),
-                core.audit(),
-                core.counters()),
-            time,
-            settings,
-            times,
-            core.coordinator().joint());
+    Sending.Parts ways =
+        new Sending.Parts(
+            core.gate(),
+            core.topics(),
+            core.registry().table(),
+            inlet,
+            encoder,
+            core.ids(),
+            delayed,
+            new KeyedMessages(core.storage(), core.background(), inlet, delayed),
+            new RepeatedSends(core.storage(), core.background(), core.ids(), core.counters()),
+            new Transactions(core.coordinator(), core.gate(), encoder, core.checks(), acknowledged),
+            redelivery,
+            new Replies(core.registry().clients(), encoder, time, core.authority()),
+            core.audit(),
+            core.counters());
+    sending = new Sending(ways, time, settings, times, core.coordinator().joint());
+    devices = new Devices(ways, sending, settings, core.background(), core.authority());
     ReadSide side = readSide(redelivery);
     consuming = consuming(side);
     StartOffsets startOffsets = new StartOffsets(core.storage(), core.topics(), core.offsets());
@@ -194,6 +193,7 @@ final class BrokerParts {
         desk(),
         new LetterDesk(side, core.registry(), inlet, core.audit(), encoder, directory),
         new StoredSagaDesk(sagas, sagaWorld(), core.settings().transactions().fourEyes()),
+        devices.desk(),
         core.audit(),
         core.counters().flow,
         core.unread(),
@@ -217,12 +217,11 @@ final class BrokerParts {
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
     Registration readers = core.storage().maintenance().readBy(core.unread());
     ArrivalPoll poll = new ArrivalPoll(log, background, this::waitedFor, this::appended);
-    arrivals =
-        () -> {
-          waiting.close();
-          readers.close();
-          poll.close();
-        };
+    arrivals.set(() -> {
+      waiting.close();
+      readers.close();
+      poll.close();
+    });
     if (!core.storage().capabilities().contains(Capability.PUSH_NOTIFICATIONS)) {
       background.workers().execute(poll);
     }
@@ -249,11 +248,13 @@ final class BrokerParts {
   private void appended(QueueId queue) {
     consuming.appended(queue);
     sagas.appended(queue);
+    devices.appended(queue);
   }
 
   private Set<QueueId> waitedFor() {
     Set<QueueId> all = new HashSet<>(consuming.waitedFor());
     all.addAll(sagas.waitedFor());
+    all.addAll(devices.waitedFor());
     return all;
   }
 
@@ -295,13 +296,14 @@ final class BrokerParts {
 
   /** True for the call that closed it. */
   boolean close() {
-    if (!closed.compareAndSet(false, true)) {
+    Registration listening = arrivals.getAndSet(null);
+    if (listening == null) {
       return false;
     }
     sagas.close();
     core.gate().close();
     consuming.close();
-    arrivals.close();
+    listening.close();
     housekeeping.close();
     core.clock().close();
     core.delivery().close();

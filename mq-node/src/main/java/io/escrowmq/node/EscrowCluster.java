@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.security.Authority;
@@ -115,7 +116,11 @@ public final class EscrowCluster implements RunningServer {
 
   private void listen() {
     NodeParts parts = new NodeParts(settings.withProtocols(cluster.front()), context);
-    front = parts.startProtocols(protocols, new ProtocolDoor(door, routes, this::listensAt));
+    DevicePlace devices =
+        new DevicePlace(Optional.empty(), Optional.of(new DeviceShard(routes, store, cluster)));
+    front =
+        parts.startProtocols(
+            protocols, new ProtocolDoor(door, routes, this::listensAt).at(devices));
     parts.open(
         settings.storageType(),
         () -> {
@@ -153,6 +158,7 @@ public final class EscrowCluster implements RunningServer {
   private EscrowNode openShard(OwnedShard shard, boolean anyPort) {
     NodeSettings node = cluster.nodes().of(shard.shard(), anyPort);
     NodeParts parts = new NodeParts(node, context);
+    parts.beShard(shard.shard(), new DeviceShard(routes, store, cluster));
     String name = settings.storageType() + ", shard " + shard.shard();
     Supplier<Storage> opened =
         () -> parts.open(name, () -> agreed(shard.shard(), store.open(shard.lease()), node));

@@ -4,6 +4,7 @@ import io.escrowmq.broker.Broker;
 import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.node.names.NamedBroker;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolProvider;
@@ -11,6 +12,7 @@ import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.access.CheckedBroker;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -42,6 +45,8 @@ final class NodeParts {
   private final StorageContext context;
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
+  private Function<Broker, DevicePlace> devices = broker -> DevicePlace.alone(broker.devices());
+
   NodeParts(NodeSettings settings, StorageContext context) {
     this(settings, Surroundings.of(context));
   }
@@ -50,6 +55,15 @@ final class NodeParts {
     this.settings = settings;
     this.surroundings = surroundings;
     this.context = surroundings.storage();
+  }
+
+  /** Makes the node a shard; only one of them is the broker of devices. */
+  void beShard(int number, DeviceCluster cluster) {
+    devices =
+        broker ->
+            number == DeviceShard.NUMBER
+                ? new DevicePlace(Optional.of(broker.devices()), Optional.of(cluster))
+                : DevicePlace.NOWHERE;
   }
 
   EscrowNode start(
@@ -82,7 +96,9 @@ final class NodeParts {
       List<RunningProtocol> running =
           settings.moreBrokerNames().isEmpty()
               ? startProtocols(
-                  protocols, ProtocolDoor.to(broker, routes.orElseGet(() -> Routes.ofOne(broker))))
+                  protocols,
+                  ProtocolDoor.to(broker, routes.orElseGet(() -> Routes.ofOne(broker)))
+                      .at(devices.apply(broker)))
               : startNamed(protocols, broker);
       if (routes.isPresent()) {
         StoredAddresses.write(storage, broker.identity());
@@ -155,7 +171,11 @@ final class NodeParts {
         NamedBroker door = doors.get(index);
         boolean own = index == 0;
         ProtocolDoor named = ProtocolDoor.to(broker, door, routes, own);
-        running.addAll(0, own ? startProtocols(protocols, named) : startAt(door, protocols, named));
+        running.addAll(
+            0,
+            own
+                ? startProtocols(protocols, named.at(devices.apply(broker)))
+                : startAt(door, protocols, named));
       }
       complete = true;
       return running;
@@ -171,7 +191,9 @@ final class NodeParts {
     List<RunningProtocol> running = new ArrayList<>();
     for (ProtocolProvider provider : protocols) {
       String id = provider.id() + "@" + name.identity().name();
-      if (settings.protocols().containsKey(id) && settings.enabled(provider.id())) {
+      if (settings.protocols().containsKey(id)
+          && settings.enabled(provider.id())
+          && settings.enabled(id)) {
         running.add(new RunningProtocol(id, provider, startProtocol(provider, id, door)));
       }
     }
@@ -274,7 +296,11 @@ final class NodeParts {
   /** The door as the surroundings want it to be. */
   private ProtocolContext watched(ProtocolContext door) {
     return new ProtocolContext(
-        surroundings.door().apply(door.services()), door.routes(), door.time(), door.advertise());
+        surroundings.door().apply(door.services()),
+        door.routes(),
+        door.time(),
+        door.advertise(),
+        door.devices());
   }
 
   /** What asks for rights; a protocol that says nobody's name has to do that itself. */

@@ -3,6 +3,7 @@ package io.escrowmq.node;
 import io.escrowmq.broker.Broker;
 import io.escrowmq.node.names.NamedBroker;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.Routes;
@@ -10,7 +11,17 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetSocketAddress;
 
 /** What protocols find behind their listeners: the broker, or what stands for it. */
-record ProtocolDoor(BrokerServices services, Routes routes, Listeners listeners) {
+record ProtocolDoor(
+    BrokerServices services, Routes routes, Listeners listeners, DevicePlace devices) {
+
+  ProtocolDoor(BrokerServices services, Routes routes, Listeners listeners) {
+    this(services, routes, listeners, DevicePlace.NOWHERE);
+  }
+
+  /** The same where it has to do with devices. */
+  ProtocolDoor at(DevicePlace place) {
+    return new ProtocolDoor(services, routes, listeners, place);
+  }
 
   /** Hears where clients reach the broker. */
   @FunctionalInterface
@@ -50,6 +61,7 @@ record ProtocolDoor(BrokerServices services, Routes routes, Listeners listeners)
 
   /** The same as one protocol sees it. */
   ProtocolContext of(ProtocolProvider protocol, TimeSource time) {
-    return new ProtocolContext(services, routes, time, address -> listeners.at(protocol, address));
+    return new ProtocolContext(
+        services, routes, time, address -> listeners.at(protocol, address), devices);
   }
 }

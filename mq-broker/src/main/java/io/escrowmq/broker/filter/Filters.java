@@ -1,6 +1,7 @@
 package io.escrowmq.broker.filter;
 
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Subscription;
 import java.util.LinkedHashMap;
@@ -31,6 +32,7 @@ public final class Filters {
     return switch (subscription.expressionType()) {
       case "", Subscription.TAG -> TagFilter.of(subscription.expression());
       case Subscription.SQL92 -> properties(subscription);
+      case DevicePaths.FILTER_TYPE -> PathFilter.of(subscription.expression());
       case Subscription.CLASS_FILTER ->
           throw new BrokerException(
               ErrorCode.FILTER_INVALID,

@@ -3,7 +3,7 @@ package io.escrowmq.broker.filter;
 import io.escrowmq.spi.storage.Message;
 
 /** Which messages of a topic a group wants. Immutable and thread-safe. */
-public sealed interface MessageFilter permits TagFilter, PropertyFilter {
+public sealed interface MessageFilter permits TagFilter, PropertyFilter, PathFilter {
 
   /** True if no message needs to be looked at. */
   boolean wantsAll();

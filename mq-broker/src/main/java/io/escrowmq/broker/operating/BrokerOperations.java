@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.NamedValues;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  * @param transactionDesk what is known about them, and decisions by hand
  * @param messageDesk where single messages are
  * @param sagaDesk sagas, and wishes about them
+ * @param deviceDesk sessions of devices
  * @param auditLog what operators changed
  * @param flow what topics and groups had
  * @param retention what went unread
@@ -32,6 +34,7 @@ public record BrokerOperations(
     TransactionDesk transactionDesk,
     MessageDesk messageDesk,
     SagaDesk sagaDesk,
+    DeviceDesk deviceDesk,
     AuditLog auditLog,
     Flow flow,
     RetentionReport retention,

@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.NamedValues;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
@@ -69,5 +70,10 @@ record NamedOperations(BrokerServices broker, Share share, ResetRelay resets)
   @Override
   public long startedAtMs() {
     return broker.operations().startedAtMs();
+  }
+
+  @Override
+  public DeviceDesk deviceDesk() {
+    return broker.operations().deviceDesk();
   }
 }

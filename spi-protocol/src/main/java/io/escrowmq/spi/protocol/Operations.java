@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
@@ -41,6 +42,11 @@ public interface Operations {
   /** Sagas, and what operators do about them. */
   default SagaDesk sagaDesk() {
     throw new UnsupportedOperationException("this server plays no sagas");
+  }
+
+  /** Sessions of devices. */
+  default DeviceDesk deviceDesk() {
+    throw new UnsupportedOperationException("this server has no sessions of devices");
   }
 
   /** What operators changed. */

@@ -11,12 +11,23 @@ import java.util.function.Consumer;
  * @param time the only clock the protocol may read
  * @param advertise tells the broker under which address clients of this protocol reach it; to be
  *     called once, after the listener that serves messages is bound and before it accepts
+ * @param devices where the broker of devices is
  */
 public record ProtocolContext(
     BrokerServices services,
     Routes routes,
     TimeSource time,
-    Consumer<java.net.InetSocketAddress> advertise) {
+    Consumer<java.net.InetSocketAddress> advertise,
+    DevicePlace devices) {
+
+  /** For a protocol that has nothing to do with devices. */
+  public ProtocolContext(
+      BrokerServices services,
+      Routes routes,
+      TimeSource time,
+      Consumer<java.net.InetSocketAddress> advertise) {
+    this(services, routes, time, advertise, DevicePlace.NOWHERE);
+  }
 
   /** For a broker that stands alone. */
   public ProtocolContext(

@@ -45,7 +45,8 @@ public final class CheckedBroker implements BrokerServices {
             broker.as(Caller.NOBODY),
             new CheckedRoutes(open.routes(), access(broker, Caller.NOBODY)),
             open.time(),
-            open.advertise())
+            open.advertise(),
+            open.devices())
         : open;
   }
 

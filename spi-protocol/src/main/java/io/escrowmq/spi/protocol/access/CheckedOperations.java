@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.NamedValues;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
@@ -72,5 +73,10 @@ record CheckedOperations(BrokerServices broker, Operations operations, Access ac
   public long startedAtMs() {
     access.requireCluster(Access.LIST);
     return operations.startedAtMs();
+  }
+
+  @Override
+  public DeviceDesk deviceDesk() {
+    return new CheckedDevices(operations.deviceDesk(), access);
   }
 }

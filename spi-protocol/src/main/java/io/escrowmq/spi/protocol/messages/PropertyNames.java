@@ -16,6 +16,9 @@ public final class PropertyNames {
   /** Messages with one value are one message, see {@link IdempotencyKey}. It is not stored. */
   public static final String IDEMPOTENCY_KEY = "EMQ_IDEMPOTENCY_KEY";
 
+  /** What a device said of its message and other protocols have no field for. */
+  public static final String DEVICE = "EMQ_DEVICE";
+
   private static final Set<String> RESERVED =
       Set.of(
           """
@@ -39,6 +42,7 @@ public final class PropertyNames {
   public static boolean isReserved(String name) {
     return RESERVED.contains(name)
         || name.equals(IDEMPOTENCY_KEY)
+        || name.equals(DEVICE)
         || name.equals(AttemptHistory.PROPERTY)
         || name.equals(DeathReason.PROPERTY);
   }

@@ -46,8 +46,8 @@ public record PolicyEntry(
   }
 
   /** Whether this decides where both match. */
-  boolean beats(PolicyEntry other) {
-    int rank = Integer.compare(resources.rank(), other.resources().rank());
+  boolean beats(PolicyEntry other, Resource resource) {
+    int rank = Integer.compare(resources.rank(resource), other.resources().rank(resource));
     return rank > 0 || (rank == 0 && decision == Decision.DENY);
   }
 }

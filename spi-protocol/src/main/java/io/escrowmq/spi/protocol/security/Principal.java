@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
+import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,13 @@ public final class Principal {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java has no " + algorithm, e);
     }
+  }
+
+  /**
+   * Its secret as the key of a protocol in which both sides show that they know it, such as DTLS.
+   */
+  public SecretKey sharedKey() {
+    return new SecretKeySpec(user.secret().reveal().getBytes(StandardCharsets.UTF_8), "PSK");
   }
 
   /** Whether there is anything at all to which it may do this. */
@@ -163,7 +171,7 @@ public final class Principal {
       List<PolicyEntry> entries, Resource resource, Action action, InetAddress from) {
     PolicyEntry best = null;
     for (PolicyEntry entry : entries) {
-      if (entry.matches(resource, action, from) && (best == null || entry.beats(best))) {
+      if (entry.matches(resource, action, from) && (best == null || entry.beats(best, resource))) {
         best = entry;
       }
     }

@@ -64,20 +64,27 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
     return type == resource.type()
         && switch (match) {
           case ANY -> true;
-          case LITERAL -> resource.name().equals(name);
+          case LITERAL -> resource.name().equals(name) || isAbove(resource);
           case PREFIXED -> resource.name().startsWith(name);
         };
   }
 
-  /** The more resources a pattern is about, the less; only comparable if they match the same. */
-  int rank() {
+  /** A topic, or a path of devices, stands for the paths below it too. */
+  private boolean isAbove(Resource resource) {
+    return type == ResourceType.TOPIC
+        && resource.name().startsWith(name)
+        && resource.name().startsWith("/", name.length());
+  }
+
+  /** The more resources a pattern is about, the less; for one that matches this resource. */
+  int rank(Resource resource) {
     if (type == null) {
       return 0;
     }
     return switch (match) {
       case ANY -> 1;
       case PREFIXED -> 2 + name.length();
-      case LITERAL -> LITERAL_RANK;
+      case LITERAL -> isAbove(resource) ? 3 + name.length() : LITERAL_RANK;
     };
   }
 

@@ -48,6 +48,9 @@ final class DeniedTopicTest {
           // Names and figures, which stay visible.
           "BrokerServices.identity",
           "BrokerServices.isNameServer",
+          "DeviceDesk.find",
+          "DeviceDesk.list",
+          "DeviceDesk.troubles",
           "Flow.of",
           "Flow.totals",
           "OffsetServices.bounds",

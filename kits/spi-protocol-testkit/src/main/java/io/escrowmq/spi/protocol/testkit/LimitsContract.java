@@ -3,7 +3,6 @@ package io.escrowmq.spi.protocol.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.protocol.messages.PlainMessage;
-import io.escrowmq.spi.storage.MessageFormat;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -11,33 +10,26 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What is too large is refused soon, with the limit, and does nobody any harm. */
 public abstract class LimitsContract extends ProtocolContract {
 
-  /** The server's default. */
-  private static final int MOST_BODY_BYTES = 4 * 1024 * 1024;
-
-  /** What servers tolerate because compression can make a body longer. */
-  private static final int TOLERANCE_BYTES = MOST_BODY_BYTES / 100;
-
-  private static final int MOST_PROPERTY_BYTES = MessageFormat.MAX_PROPERTIES_BYTES;
-
   @ParameterizedTest(name = "{0} has a limit for bodies")
   @MethodSource("each")
   void aBodyBeyondTheLimitIsRefused(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("large-bodies");
-    byte[] body = new byte[MOST_BODY_BYTES + TOLERANCE_BYTES];
+    // Servers tolerate a little more, because compression can make a body longer.
+    byte[] body = new byte[protocol.mostBodyBytes() + protocol.mostBodyBytes() / 100];
     // Nothing that a client could make small.
     new java.util.Random(1).nextBytes(body);
-    refuses(protocol, PlainMessage.of(topic, body), MOST_BODY_BYTES);
+    refuses(protocol, PlainMessage.of(topic, body), protocol.mostBodyBytes());
   }
 
   @ParameterizedTest(name = "{0} has a limit for properties")
   @MethodSource("each")
   void propertiesBeyondTheLimitAreRefused(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("large-properties");
-    String value = "x".repeat(MOST_PROPERTY_BYTES);
+    String value = "x".repeat(protocol.mostPropertyBytes());
     refuses(
         protocol,
         Samples.plain(topic, "large").withProperties(Map.of("name", value)),
-        MOST_PROPERTY_BYTES);
+        protocol.mostPropertyBytes());
   }
 
   /** The limit is one of bytes: these are fewer characters. */
@@ -45,11 +37,11 @@ public abstract class LimitsContract extends ProtocolContract {
   @MethodSource("each")
   void propertiesInAnyScriptHaveTheSameLimit(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("wide-properties");
-    String value = "字".repeat(MOST_PROPERTY_BYTES / 3 + 1);
+    String value = "字".repeat(protocol.mostPropertyBytes() / 3 + 1);
     refuses(
         protocol,
         Samples.plain(topic, "wide").withProperties(Map.of("name", value)),
-        MOST_PROPERTY_BYTES);
+        protocol.mostPropertyBytes());
   }
 
   private void refuses(ProtocolUnderTest protocol, PlainMessage message, int limit)

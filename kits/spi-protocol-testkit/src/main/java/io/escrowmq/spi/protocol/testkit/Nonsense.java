@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -14,6 +16,7 @@ import java.util.Random;
 final class Nonsense {
 
   private static final int PATIENCE_MS = 30_000;
+  private static final int DATAGRAM_BYTES = 60_000;
 
   private final String name;
   private final byte[] bytes;
@@ -59,6 +62,13 @@ final class Nonsense {
         // The server was the first to hang up, which is as good an end.
         return;
       }
+    }
+  }
+
+  /** Sends as much of it as one datagram has. */
+  void throwAt(InetSocketAddress address) throws IOException {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.send(new DatagramPacket(bytes, Math.min(bytes.length, DATAGRAM_BYTES), address));
     }
   }
 

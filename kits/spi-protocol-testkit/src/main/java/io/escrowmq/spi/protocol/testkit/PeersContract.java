@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.testkit.ProtocolUnderTest.Wish;
 import io.escrowmq.spi.storage.TimeSource;
+import java.io.Closeable;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -27,7 +30,12 @@ public abstract class PeersContract extends ProtocolContract {
     String topic = clients().name("nonsense");
     Sender sender = clients().sender(protocol);
     for (Nonsense nonsense : Nonsense.all()) {
-      nonsense.sayTo(clients().server().address(protocol.role()));
+      InetSocketAddress address = clients().server().address(protocol.role());
+      if (protocol.overDatagrams()) {
+        nonsense.throwAt(address);
+      } else {
+        nonsense.sayTo(address);
+      }
       KitClients.deliver(protocol, sender, Samples.plain(topic, "after " + nonsense));
     }
     assertThat(clients().server().messages(topic)).isEqualTo(Nonsense.all().size());
@@ -38,12 +46,18 @@ public abstract class PeersContract extends ProtocolContract {
   void unfinishedRequestsDelayNobody(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("slow");
     InetSocketAddress address = clients().server().address(protocol.role());
-    List<Socket> slow = new ArrayList<>();
+    List<Closeable> slow = new ArrayList<>();
     try {
       for (int i = 0; i < SLOW_PEERS; i++) {
-        Socket socket = new Socket(address.getAddress(), address.getPort());
-        slow.add(socket);
-        socket.getOutputStream().write(0);
+        if (protocol.overDatagrams()) {
+          DatagramSocket socket = new DatagramSocket();
+          slow.add(socket);
+          socket.send(new DatagramPacket(new byte[1], 1, address));
+        } else {
+          Socket socket = new Socket(address.getAddress(), address.getPort());
+          slow.add(socket);
+          socket.getOutputStream().write(0);
+        }
       }
       long before = TimeSource.system().nanos();
       Sender newcomer = clients().sender(protocol, clients().server().administrator());
@@ -52,7 +66,7 @@ public abstract class PeersContract extends ProtocolContract {
       }
       assertThat(Duration.ofNanos(TimeSource.system().nanos() - before)).isLessThan(SOON);
     } finally {
-      for (Socket socket : slow) {
+      for (Closeable socket : slow) {
         socket.close();
       }
     }

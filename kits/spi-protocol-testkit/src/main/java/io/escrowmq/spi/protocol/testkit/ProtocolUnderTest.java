@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol.testkit;
 
 import io.escrowmq.spi.protocol.messages.PlainMessage;
+import io.escrowmq.spi.storage.MessageFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -27,6 +28,21 @@ public interface ProtocolUnderTest {
   /** What its clients cannot send, each with the reason; a try must be refused. */
   default Map<MessageKind, String> cannotSend() {
     return Map.of();
+  }
+
+  /** Longest body of a message; the server's default, unless the protocol has a lower limit. */
+  default int mostBodyBytes() {
+    return 4 * 1024 * 1024;
+  }
+
+  /** Longest property, its name included. */
+  default int mostPropertyBytes() {
+    return MessageFormat.MAX_PROPERTIES_BYTES;
+  }
+
+  /** Whether its listener takes datagrams, and no connections. */
+  default boolean overDatagrams() {
+    return false;
   }
 
   /** Why its clients cannot receive; empty if they can. */

@@ -1,0 +1,60 @@
+package io.escrowmq.broker.devices;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.spi.protocol.devices.DeviceRows;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The tables of protocols for devices, and no others. Thread-safe. */
+record DeviceTables(Storage storage) implements DeviceRows {
+
+  @Override
+  public Optional<TableRow> get(String table, Bytes key) {
+    return Failures.translate(() -> storage.tables().get(own(table), key));
+  }
+
+  @Override
+  public List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit) {
+    return Failures.translate(() -> storage.tables().scan(own(table), prefix, after, limit));
+  }
+
+  @Override
+  public CompletionStage<Boolean> write(List<Mutation> changes) {
+    return Failures.translateStage(() -> {
+      check(changes);
+      return Failures.unwrapped(
+          storage
+              .write(new WriteBatch(changes, Optional.empty()))
+              .thenApply(WriteReceipt::applied));
+    });
+  }
+
+  /** Refuses what is about anything else, but for the record of what an operator did. */
+  static void check(List<Mutation> changes) {
+    for (Mutation change : changes) {
+      String _ =
+          switch (change) {
+            case Mutation.Put put when put.table().equals(StoredAuditLog.TABLE) -> put.table();
+            case Mutation.Put put -> own(put.table());
+            case Mutation.Delete delete -> own(delete.table());
+            case Mutation.Require require -> own(require.table());
+            default -> throw new IllegalArgumentException("this is no change of a row: " + change);
+          };
+    }
+  }
+
+  private static String own(String table) {
+    if (!table.startsWith(PREFIX)) {
+      throw new IllegalArgumentException("the table " + table + " does not begin with " + PREFIX);
+    }
+    return table;
+  }
+}

@@ -1,0 +1,101 @@
+package io.escrowmq.broker.devices;
+
+import io.escrowmq.broker.runtime.Background;
+import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.sending.Sending;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.DeviceSend;
+import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.access.PathRights;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
+import io.escrowmq.spi.protocol.devices.DeviceLog;
+import io.escrowmq.spi.protocol.devices.DeviceRows;
+import io.escrowmq.spi.protocol.devices.DeviceSessions;
+import io.escrowmq.spi.protocol.devices.RetainedMessages;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.Storage;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** The services for protocols of devices, but for the broker's usual ones. Thread-safe. */
+public final class Devices {
+
+  private final DeviceSending sending;
+  private final DeviceQueues queues;
+  private final DeviceTables tables;
+  private final RetainedRows retained;
+  private final SessionDesk desk;
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param parts where messages go
+   * @param usual how those of other protocols go there
+   */
+  public Devices(
+      Sending.Parts parts,
+      SendServices usual,
+      BrokerSettings settings,
+      Background background,
+      Authority authority) {
+    Storage storage = parts.inlet().storage();
+    this.retained = new RetainedRows(storage.tables(), background.workers());
+    this.queues = new DeviceQueues(storage.log(), parts.topics(), settings);
+    this.tables = new DeviceTables(storage);
+    this.desk = new SessionDesk(parts.audit());
+    PathRights rights = new PathRights(authority, settings.cluster());
+    this.sending = new DeviceSending(parts, usual, settings, background.time(), rights, retained);
+  }
+
+  /** What a protocol gets. */
+  public DeviceServices with(BrokerServices broker) {
+    return new Door(broker, sending, queues, tables, retained, desk);
+  }
+
+  /** What operators get. */
+  public DeviceDesk desk() {
+    return desk;
+  }
+
+  /** Messages of the queue can be read. Does not block. */
+  public void appended(QueueId queue) {
+    queues.appended(queue);
+  }
+
+  /** Queues whose arrivals somebody wants to hear of. */
+  public Set<QueueId> waitedFor() {
+    return queues.waitedFor();
+  }
+
+  private record Door(
+      BrokerServices broker,
+      DeviceSending sending,
+      DeviceLog log,
+      DeviceRows rows,
+      RetainedMessages retained,
+      SessionDesk desk)
+      implements DeviceServices {
+
+    @Override
+    public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
+      return Failures.translateStage(() -> sending.publish(caller, send));
+    }
+
+    @Override
+    public CompletionStage<SendServices.SentOnce> publishOnce(
+        Caller caller, SendRequest request, SendServices.SendKey key) {
+      return Failures.translateStage(() -> sending.publishOnce(caller, request, key));
+    }
+
+    @Override
+    public Registration show(DeviceSessions sessions) {
+      return desk.show(sessions);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.escrowmq.broker.devices;
+
+import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.devices.DeviceRows;
+import io.escrowmq.spi.protocol.devices.RetainedMessages;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Tables;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Retained messages as rows ({@code docs/formats/devices.md}). Their paths have a table of their
+ * own, so that a scan reads no bodies. Thread-safe.
+ */
+final class RetainedRows implements RetainedMessages {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RetainedRows.class);
+  private static final String PATHS = DeviceRows.PREFIX + "retained-paths";
+  private static final String MESSAGES = DeviceRows.PREFIX + "retained";
+  private static final Bytes FORMAT = Bytes.of((byte) 1);
+  private static final int PAGE = 1_000;
+
+  private final Tables tables;
+  private final Executor workers;
+
+  /** Only for the limit, which may be passed by what is on its way, and while this is loaded. */
+  private final Set<String> counted = ConcurrentHashMap.newKeySet();
+
+  private final AtomicBoolean loading = new AtomicBoolean();
+
+  RetainedRows(Tables tables, Executor workers) {
+    this.tables = tables;
+    this.workers = workers;
+  }
+
+  /** What makes a message the retained one. Does not block. */
+  List<Mutation> put(String path, Message message) {
+    if (!loading.getAndSet(true)) {
+      workers.execute(this::load);
+    }
+    if (message.bodyLength() > MOST_BYTES) {
+      throw new BrokerException(
+          ErrorCode.MESSAGE_ILLEGAL,
+          "a retained message of " + message.bodyLength() + " bytes; the limit is " + MOST_BYTES,
+          "Send it without retaining it, or retain a reference.");
+    }
+    if (counted.size() >= MOST && !counted.contains(path)) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          MOST + " paths have a retained message, which is the limit",
+          "Delete some: send a retained message without a body to their paths.");
+    }
+    byte[] value = new byte[message.size()];
+    message.bytes().get(value);
+    Bytes key = Bytes.utf8(path);
+    return List.of(
+        new Mutation.Put(PATHS, key, FORMAT), new Mutation.Put(MESSAGES, key, Bytes.wrap(value)));
+  }
+
+  static List<Mutation> delete(String path) {
+    Bytes key = Bytes.utf8(path);
+    return List.of(new Mutation.Delete(PATHS, key), new Mutation.Delete(MESSAGES, key));
+  }
+
+  void written(String path, boolean kept) {
+    if (kept) {
+      counted.add(path);
+    } else {
+      counted.remove(path);
+    }
+  }
+
+  private void load() {
+    try {
+      List<String> page = paths("", "", PAGE);
+      while (!page.isEmpty()) {
+        counted.addAll(page);
+        page = paths("", page.getLast(), PAGE);
+      }
+    } catch (RuntimeException e) {
+      loading.set(false);
+      Failures.sayAgain(LOG, "counting retained messages", e);
+    }
+  }
+
+  @Override
+  public List<String> paths(String prefix, String after, int limit) {
+    Optional<Bytes> last = Optional.of(after).filter(it -> !it.isEmpty()).map(Bytes::utf8);
+    return Failures.translate(() -> tables.scan(PATHS, Bytes.utf8(prefix), last, limit)).stream()
+        .map(row -> row.key().asUtf8())
+        .toList();
+  }
+
+  @Override
+  public Optional<Message> find(String path) {
+    return Failures.translate(() -> tables.get(MESSAGES, Bytes.utf8(path)))
+        .map(row -> Message.wrap(ByteBuffer.wrap(row.value().toArray())));
+  }
+}

@@ -1,0 +1,43 @@
+package io.escrowmq.node;
+
+import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.spi.protocol.BrokerIdentity;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.tx.ServerSecret;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+
+/** The first shard, which is the broker of devices, as every server of a cluster sees it. */
+record DeviceShard(ClusterRoutes routes, SharedStore store, ClusterSettings settings)
+    implements DeviceCluster {
+
+  static final int NUMBER = 0;
+
+  @Override
+  public Optional<InetSocketAddress> address(String protocol) {
+    return routes.brokers().stream()
+        .filter(this::isIt)
+        .findFirst()
+        .flatMap(broker -> broker.address(protocol));
+  }
+
+  @Override
+  public Optional<byte[]> key(String purpose) {
+    return Failures.translate(() -> ServerSecret.derived(store.tables(NUMBER), purpose));
+  }
+
+  @Override
+  public boolean hasOtherBrokers() {
+    return settings.shards() > 1;
+  }
+
+  @Override
+  public boolean isElsewhere(String topic) {
+    return routes.of(topic).stream().anyMatch(route -> !isIt(route.broker()));
+  }
+
+  private boolean isIt(BrokerIdentity broker) {
+    return broker.name().equals(settings.nodes().of(NUMBER, false).broker().name());
+  }
+}
