@@ -38,6 +38,10 @@
     <module>mq-node</module>
     <module>kits/spi-protocol-testkit</module>
     <module>protocols/protocol-http</module>
+    <module>kits/dev-mqtt</module>
+    <module>protocols/device-topics</module>
+    <module>protocols/protocol-mqtt</module>
+    <module>protocols/protocol-coap</module>
     <module>console</module>
     <module>server-settings</module>
     <module>command-line</module>
@@ -78,6 +82,7 @@
     <module>samples/travel</module>
     <module>samples/rocketmq-spring-bank</module>
     <module>samples/plain-java</module>
+    <module>samples/meter</module>
     <module>tests/architecture-tests</module>
     <module>tests/compatibility-tests</module>
     <module>tests/client-tests/client-53</module>
@@ -122,6 +127,7 @@
     <grpc.version>1.80.0</grpc.version>
     <protobuf.version>4.34.2</protobuf.version>
     <cloudevents.version>4.0.1</cloudevents.version>
+    <californium.version>3.14.0</californium.version>
     <jraft.version>1.4.1</jraft.version>
 
     <!-- Tests -->
@@ -139,6 +145,8 @@
     <rocketmq-client-java.version>5.2.0</rocketmq-client-java.version>
     <rocketmq-client-4x.version>4.9.8</rocketmq-client-4x.version>
     <mq-http-sdk.version>1.0.3.2</mq-http-sdk.version>
+    <hivemq-client.version>1.3.17</hivemq-client.version>
+    <paho.version>1.2.5</paho.version>
     <jaxb-2.version>2.3.9</jaxb-2.version>
 
     <!-- Checks -->
@@ -273,6 +281,26 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>protocol-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>dev-mqtt</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>device-topics</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>protocol-mqtt</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>protocol-coap</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

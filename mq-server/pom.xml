@@ -110,6 +110,16 @@
       <artifactId>protocol-http</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>protocol-mqtt</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>protocol-coap</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>

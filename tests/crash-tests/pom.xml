@@ -56,6 +56,11 @@
       <artifactId>dev-postgres</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>dev-mqtt</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The services of the bank campaign. -->
     <dependency>
       <groupId>io.escrowmq</groupId>

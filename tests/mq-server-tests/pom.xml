@@ -55,6 +55,11 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>dev-mqtt</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>spi-storage-testkit</artifactId>
       <scope>test</scope>
     </dependency>

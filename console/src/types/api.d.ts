@@ -359,3 +359,16 @@ interface SagaAnswer {
   notes: SagaNote[];
   proposal?: SagaProposal;
 }
+
+interface Device {
+  clientId: string;
+  user?: string;
+  connected: boolean;
+  address: string;
+  since: string;
+  expirySeconds: number;
+  filters: Array<{filter: string; qos: number}>;
+  unacknowledged: number;
+  behind: number;
+  missed: number;
+}

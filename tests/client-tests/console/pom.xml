@@ -69,6 +69,11 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>dev-mqtt</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-server-process</artifactId>
       <scope>test</scope>
     </dependency>

@@ -200,6 +200,17 @@
 # How long a connection may be silent before it is closed.
 #escrowmq.remoting.idle-timeout: 120s
 
+# ---- coap ----
+
+# Serves devices that speak CoAP: with DTLS where users log in; else without, and then only this machine reaches the port, see allow-insecure-bind. With cluster.shards, only the server that has the first shard listens.
+#escrowmq.coap.enabled: false
+# UDP port for CoAP; 0 picks a free one. Default: 5684 with DTLS, else 5683.
+#escrowmq.coap.port:
+# Most devices that have a session of DTLS, or a long answer under way.
+#escrowmq.coap.max-peers: 10000
+# Most observations, of all devices together.
+#escrowmq.coap.max-observations: 10000
+
 # ---- grpc ----
 
 # Serves RocketMQ gRPC clients.
@@ -259,6 +270,37 @@
 #escrowmq.http.request-timeout: 30s
 # A connection without a request for so long is closed, and one whose client takes nothing of an answer.
 #escrowmq.http.idle-timeout: 120s
+
+# ---- mqtt ----
+
+# Serves clients of the protocol mqtt.
+#escrowmq.mqtt.enabled: true
+# Port for devices that speak MQTT, also in WebSockets; 0 picks a free one. If it is not set and another program has 1883, the server starts without MQTT and says so. If it is not set and remoting.port is 0, it is a free one. With cluster.more-broker-names or cluster.shards MQTT is off until it is set; with shards, servers pass connections on to each other at the next port.
+#escrowmq.mqtt.port: 1883
+# off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. Unless it is enforced, only this machine reaches the port, see allow-insecure-bind. Default: enforced with a certificate, else off.
+#escrowmq.mqtt.tls:
+# PEM file of the server's certificate chain. Default: that of remoting.
+#escrowmq.mqtt.tls-certificate:
+# PEM file of its key: PKCS#8 without a password. Default: that of remoting.
+#escrowmq.mqtt.tls-key:
+# How often the server looks for a new certificate and key. New connections use them.
+#escrowmq.mqtt.tls-reload-interval: 10s
+# Names, separated by commas, whose pages may open a WebSocket where nobody logs in, and by which they may call the server; *.name is every name below it. Default: that of security.
+#escrowmq.mqtt.allowed-hosts:
+# Most connections.
+#escrowmq.mqtt.max-connections: 15000
+# Most connections from one address.
+#escrowmq.mqtt.max-connections-per-address: 1000
+# Most sessions of one user that outlive their connections; where nobody logs in, of all clients together.
+#escrowmq.mqtt.max-sessions-per-user: 10000
+# Largest packet after CONNECT; a larger one closes its connection.
+#escrowmq.mqtt.max-packet-size: 4224KB
+# Memory for packets that have begun to arrive, of all connections together; one without room is closed. Default: an eighth of the direct memory, which is as large as the heap.
+#escrowmq.mqtt.max-unfinished-size:
+# Memory for unsent messages of all connections together; beyond it subscribers wait, and connections whose clients take nothing are closed. Default: an eighth of the direct memory, which is as large as the heap.
+#escrowmq.mqtt.max-unsent-size:
+# A connection that has no session so long after it began is closed.
+#escrowmq.mqtt.connect-timeout: 30s
 
 # ---- topics ----
 

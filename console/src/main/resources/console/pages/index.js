@@ -4,6 +4,7 @@ import {Audit} from './audit.js';
 import {ClusterPage} from './cluster.js';
 import {DeadLetters} from './dead-letters.js';
 import {Delayed} from './delayed.js';
+import {Devices} from './devices.js';
 import {Groups} from './groups.js';
 import {Messages} from './messages.js';
 import {OverviewPage} from './overview.js';
@@ -26,6 +27,7 @@ export const PAGES = [
   {name: 'messages', view: Messages},
   {name: 'dead-letters', view: DeadLetters, count: 'deadLetters'},
   {name: 'delayed', view: Delayed},
+  {name: 'devices', view: Devices},
   {name: 'cluster', view: ClusterPage},
   {name: 'access', view: Access},
   {name: 'audit', view: Audit},

@@ -20,6 +20,7 @@ import picocli.CommandLine.ScopeType;
       TransactionCommand.class,
       TransactionRulesCommand.class,
       SagaCommand.class,
+      DeviceCommand.class,
       ClusterCommand.class,
       UserCommand.class,
       AclCommand.class,

@@ -71,6 +71,12 @@ public record Finding(
     GROUP_SLOW(Severity.LOOK),
     /** Clients of a group have the same id, and each gets the messages of all. */
     CLIENT_ID_SHARED(Severity.ACT),
+    /** Connections of devices with one client id push each other out. */
+    DEVICE_ID_SHARED(Severity.ACT),
+    /** Messages were deleted before the session of a device had read them. */
+    DEVICE_MISSED_MESSAGES(Severity.ACT),
+    /** Other brokers have a part of a topic that devices read, and devices do not get that part. */
+    DEVICE_TOPIC_ELSEWHERE(Severity.ACT),
     /** Messages of a group died in the last 24 hours, and nobody sent them again. */
     DEAD_LETTERS(Severity.LOOK),
     /** Messages were deleted before they were read. */

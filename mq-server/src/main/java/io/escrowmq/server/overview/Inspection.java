@@ -7,6 +7,7 @@ import io.escrowmq.server.overview.GroupLags.Cause;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.storage.StorageHealth;
@@ -53,6 +54,7 @@ public final class Inspection {
     inspection.sagas(figures);
     long groups = inspection.groups();
     long deadLetters = inspection.deadLetters();
+    inspection.devices();
     inspection.retention();
     inspection.load();
     inspection.findings.sort(Comparator.comparing(Finding::severity));
@@ -265,6 +267,46 @@ public final class Inspection {
     return counts.stream().mapToLong(DeadLetterCount::all).sum();
   }
 
+  private void devices() {
+    List<DeviceTrouble> troubles = broker.operations().deviceDesk().troubles();
+    for (DeviceTrouble.Kind kind : DeviceTrouble.Kind.values()) {
+      troubles.stream()
+          .filter(it -> it.kind() == kind)
+          .sorted(Comparator.comparingLong(it -> -it.count()))
+          .limit(MOST_OF_A_KIND)
+          .forEach(this::device);
+    }
+  }
+
+  private void device(DeviceTrouble it) {
+    String subject = it.subject();
+    About about = new About(it.count(), subject, null);
+    switch (it.kind()) {
+      case CLIENT_ID_SHARED ->
+          add(
+              Code.DEVICE_ID_SHARED,
+              about,
+              "Devices with the client id %s pushed each other out %s times: give each its own"
+                  .formatted(subject, it.count()),
+              Where.device(it));
+      case MESSAGES_MISSED ->
+          add(
+              Code.DEVICE_MISSED_MESSAGES,
+              about,
+              "Device %s missed up to %s: deleted before its session had read them"
+                  .formatted(subject, many(it.count(), "message")),
+              Where.device(it));
+      case TOPIC_ELSEWHERE ->
+          add(
+              Code.DEVICE_TOPIC_ELSEWHERE,
+              new About(null, subject, null),
+              "Devices get only a part of topic "
+                  + subject
+                  + ": delete it on all brokers but the first",
+              Where.topic(subject));
+    }
+  }
+
   private void retention() {
     RetentionReport report = broker.operations().retention();
     worst(report.deleted(), this::deleted);
@@ -348,6 +390,16 @@ public final class Inspection {
 
     static Where group(String name) {
       return new Where("groups/" + inLink(name), "group describe " + inShell(name));
+    }
+
+    static Where device(DeviceTrouble it) {
+      String id = it.subject();
+      return new Where(
+          "devices?open=" + inLink(id) + "&of=" + inLink(it.user()),
+          "device show "
+              + (it.user().isEmpty() ? "" : "--of " + inShell(it.user()) + " ")
+              + (id.startsWith("-") ? "-- " : "")
+              + inShell(id));
     }
 
     static String inLink(String name) {

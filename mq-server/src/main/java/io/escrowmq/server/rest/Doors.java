@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest;
 
 import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.spi.protocol.BrokerServices;
 import jakarta.servlet.http.HttpServletRequest;
@@ -25,6 +26,15 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
     return broker().as(caller.current());
   }
 
+  /** The broker of the first shard, or the only one, for a route that it answers. */
+  public BrokerServices first() {
+    RunningServer server = lifecycle.require();
+    return (server instanceof EscrowCluster cluster
+            ? here(cluster, cluster.brokerOf(0))
+            : server.door())
+        .as(caller.current());
+  }
+
   /** All brokers that this server serves, as the caller may use them. */
   public List<BrokerServices> here() {
     return NodeLifecycle.brokers(lifecycle.require()).stream()
@@ -42,15 +52,19 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
   private BrokerServices broker() {
     String name = request.getParameter(BROKER);
     if (lifecycle.require() instanceof EscrowCluster cluster && name != null) {
-      return cluster
-          .brokerHere(name)
-          .orElseThrow(() ->
-              new ApiException(
-                  HttpStatus.SERVICE_UNAVAILABLE,
-                  "NOT_SERVING",
-                  "Broker " + name + " has just left this server",
-                  "Ask again."));
+      return here(cluster, name);
     }
     return lifecycle.require().door();
+  }
+
+  private static BrokerServices here(EscrowCluster cluster, String name) {
+    return cluster
+        .brokerHere(name)
+        .orElseThrow(() ->
+            new ApiException(
+                HttpStatus.SERVICE_UNAVAILABLE,
+                "NOT_SERVING",
+                "Broker " + name + " has just left this server",
+                "Ask again."));
   }
 }

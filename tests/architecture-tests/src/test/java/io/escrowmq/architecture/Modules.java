@@ -29,6 +29,13 @@ final class Modules {
           Map.entry("protocol.remoting", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("protocol.grpc", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("protocol.http", Set.of("protocol.net", "spi.protocol", "spi.storage")),
+          Map.entry("device.topics", Set.of("protocol.net", "spi.protocol", "spi.storage")),
+          Map.entry(
+              "protocol.mqtt",
+              Set.of("device.topics", "protocol.net", "spi.protocol", "spi.storage")),
+          Map.entry(
+              "protocol.coap",
+              Set.of("device.topics", "protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("saga.coordinator", Set.of("spi.protocol", "spi.storage")),
           Map.entry("broker", Set.of("saga.coordinator", "spi.protocol", "spi.storage", "tx")),
           Map.entry("node", Set.of("broker", "spi.protocol", "spi.storage", "tx")),
@@ -112,7 +119,9 @@ final class Modules {
                   "protocol.remoting",
                   "protocol.grpc",
                   "protocol.http",
+                  "protocol.mqtt",
                   "storage.raft")),
+          Map.entry("org.eclipse.californium", Set.of("protocol.coap")),
           Map.entry(
               "tools.jackson",
               Set.of(

@@ -38,7 +38,7 @@ final class ReplicatedServers implements AutoCloseable {
     return start(directory, MEMBERS - 1, more);
   }
 
-  private static ReplicatedServers start(Path directory, int shards, String... more) {
+  static ReplicatedServers start(Path directory, int shards, String... more) {
     List<CompletableFuture<ServerProcess>> starting = new ArrayList<>();
     for (List<String> own : MemberSettings.of(shards)) {
       String name = "server-" + starting.size();

@@ -1,12 +1,15 @@
 package io.escrowmq.server.process;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -91,6 +94,22 @@ final class ServerJava {
       return version.find() && Integer.parseInt(version.group(1)) >= OLDEST;
     } catch (IOException unreadable) {
       return false;
+    }
+  }
+
+  /** False for a server of an earlier version, which refuses settings of MQTT. */
+  static boolean hasMqtt(Path jar) {
+    if (!Files.isRegularFile(jar)) {
+      return false; // the start says what is wrong
+    }
+
+    try (JarFile file = new JarFile(jar.toFile(), false)) {
+      Manifest manifest = file.getManifest();
+      return manifest != null
+          && String.valueOf(manifest.getMainAttributes().getValue("Class-Path"))
+              .contains("protocol-mqtt");
+    } catch (IOException e) {
+      throw new UncheckedIOException("the server's jar " + jar + " cannot be read", e);
     }
   }
 }

@@ -56,6 +56,7 @@ public final class ServerProcess implements AutoCloseable {
     ServerJvm launch(Path log, List<String> arguments);
   }
 
+  private final boolean hasMqtt;
   private final Launcher launcher;
   private final Path dataDir;
   private final Path log;
@@ -65,7 +66,8 @@ public final class ServerProcess implements AutoCloseable {
   private Ports ports;
   private ServerJvm jvm;
 
-  private ServerProcess(Launcher launcher, Path dataDir, List<String> settings) {
+  private ServerProcess(Path jar, Launcher launcher, Path dataDir, List<String> settings) {
+    this.hasMqtt = ServerJava.hasMqtt(jar);
     this.launcher = launcher;
     this.dataDir = dataDir.toAbsolutePath();
     this.log = this.dataDir.resolveSibling(this.dataDir.getFileName() + ".log");
@@ -168,7 +170,10 @@ public final class ServerProcess implements AutoCloseable {
     List<String> java = command(ServerJava.program(), jvmOptions);
     ServerProcess server =
         new ServerProcess(
-            (log, arguments) -> WarmJvm.start(java, jar, log, arguments, ruled), dataDir, settings);
+            jar,
+            (log, arguments) -> WarmJvm.start(java, jar, log, arguments, ruled),
+            dataDir,
+            settings);
     server.awaitReady();
     return server;
   }
@@ -191,6 +196,7 @@ public final class ServerProcess implements AutoCloseable {
     List<String> program = command(java.toString(), jvmOptions);
     program.addAll(List.of("-jar", jar.toString()));
     return new ServerProcess(
+        jar,
         (log, arguments) -> {
           List<String> command = new ArrayList<>(program);
           command.addAll(arguments);
@@ -421,6 +427,10 @@ public final class ServerProcess implements AutoCloseable {
     arguments.add("--escrowmq.remoting.port=" + ports.remoting());
     arguments.add("--escrowmq.grpc.port=" + ports.grpc());
     arguments.add("--server.port=" + ports.http());
+    if (hasMqtt && settings.stream().noneMatch(it -> it.startsWith("--escrowmq.mqtt."))) {
+      // It would take its usual port, which other servers of this machine may want.
+      arguments.add("--escrowmq.mqtt.enabled=false");
+    }
     arguments.addAll(settings);
     return arguments;
   }

@@ -155,6 +155,18 @@ final class ConsoleTest {
   }
 
   @Test
+  void showsWhatWaitsForADeviceAndEndsItsSession() {
+    evening.deviceLeaves("hall/<b>7</b>");
+    browser.open("devices?connected=false");
+    browser.click("hall/<b>7</b>");
+    browser.sees("valves/7/#", "has not come to: 1");
+    browser.click("End the session…");
+    browser.sees("device end --of=admin 'hall/<b>7</b>'");
+    browser.click("End the session");
+    browser.sees("has ended", "No device has a session");
+  }
+
+  @Test
   void sendsADeadLetterAgain() throws Exception {
     browser.open("dead-letters/stock");
     browser.sees("Failed as often as it may", "order-1", "order-3");

@@ -2,7 +2,10 @@ package io.escrowmq.clienttests.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Greeting;
 import io.escrowmq.server.process.ServerProcess;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +74,7 @@ final class Evening implements AutoCloseable {
             "--escrowmq.security.admin-user=" + ADMIN,
             "--escrowmq.security.admin-secret=" + SECRET,
             "--escrowmq.topics.auto-create=true",
+            "--escrowmq.mqtt.port=0",
             "--escrowmq.transactions.check-first=1s",
             "--escrowmq.transactions.check-interval=1s",
             "--escrowmq.transactions.check-max=1"));
@@ -89,6 +93,20 @@ final class Evening implements AutoCloseable {
 
   String console() {
     return server.http() + "/console/";
+  }
+
+  /** A device subscribes and goes away, and a message comes for it. */
+  void deviceLeaves(String clientId) {
+    String[] at = server.endpoint("mqtt").split(":", -1);
+    InetSocketAddress address = new InetSocketAddress(at[0], Integer.parseInt(at[1]));
+    try (Device away = Device.greeting(address, Greeting.of(clientId).durable().as(ADMIN, SECRET));
+        Device other = Device.greeting(address, Greeting.of("").as(ADMIN, SECRET))) {
+      away.welcome();
+      away.subscribe("valves/7/#", 1);
+      away.disconnect();
+      other.welcome();
+      other.publish("valves/7/set", "shut");
+    }
   }
 
   /** Processor time of the server so far. */

@@ -1,0 +1,84 @@
+package io.escrowmq.dev.mqtt;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A CONNECT that is being put together. Not thread-safe. */
+public final class Greeting {
+
+  private final int level;
+  private final String clientId;
+  private final List<Object> properties = new ArrayList<>();
+  private byte[] will = {};
+  private byte[] login = {};
+  private int flags = 0x02;
+  private int keepAliveSeconds;
+
+  /**
+   * For a session that begins and ends with its connection.
+   *
+   * @param level 4 for 3.1.1, or 5
+   */
+  public Greeting(int level, String clientId) {
+    this.level = level;
+    this.clientId = clientId;
+  }
+
+  /** The same for 5.0. */
+  public static Greeting of(String clientId) {
+    return new Greeting(5, clientId);
+  }
+
+  int level() {
+    return level;
+  }
+
+  /** Goes on with a session that is there. */
+  public Greeting resuming() {
+    flags &= ~0x02;
+    return this;
+  }
+
+  /** Goes on with a session that is there, and keeps it for an hour or, with 3.1.1, for ever. */
+  public Greeting durable() {
+    return resuming().with(0x11, 3_600L);
+  }
+
+  /** With properties, as parts for {@link Wire}. */
+  public Greeting with(Object... parts) {
+    properties.add(parts);
+    return this;
+  }
+
+  public Greeting keepAlive(int seconds) {
+    keepAliveSeconds = seconds;
+    return this;
+  }
+
+  public Greeting as(String user, String password) {
+    flags |= 0xC0;
+    login = Wire.bytes(user, password);
+    return this;
+  }
+
+  /** With a will of QoS 1. */
+  public Greeting will(String path, String text, boolean retain, Object... willProperties) {
+    flags |= 0x0C | (retain ? 0x20 : 0);
+    will = Wire.bytes(Device.properties(level, willProperties), path, text);
+    return this;
+  }
+
+  /** The packet. */
+  public byte[] bytes() {
+    return Wire.packet(
+        0x10,
+        "MQTT",
+        level,
+        flags,
+        (short) keepAliveSeconds,
+        Device.properties(level, properties.toArray()),
+        clientId,
+        will,
+        login);
+  }
+}

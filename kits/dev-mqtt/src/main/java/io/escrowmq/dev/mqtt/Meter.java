@@ -1,0 +1,90 @@
+package io.escrowmq.dev.mqtt;
+
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/** Sends 0, 1, 2 and so on to one path, several at a time, and repeats as the standard says. */
+public final class Meter extends Persistent {
+
+  private static final int WINDOW = 8;
+
+  /** Few, so that they are used again all the time. */
+  private static final int IDS = 12;
+
+  private final String path;
+  private final int flags;
+  private final Map<Integer, Integer> unfinished = new LinkedHashMap<>();
+  private final Set<Integer> released = new HashSet<>();
+  private final AtomicInteger acknowledged = new AtomicInteger();
+  private final AtomicInteger sent = new AtomicInteger();
+  private volatile int most = Integer.MAX_VALUE;
+  private int lastId;
+
+  /** Each message is retained too. */
+  public Meter(Supplier<InetSocketAddress> servers, Greeting greeting, String path, int qos) {
+    super(servers, greeting);
+    this.path = path;
+    this.flags = qos << 1 | 1;
+  }
+
+  @Override
+  void use(Device device) {
+    unfinished.forEach((id, number) -> {
+      if (released.contains(id)) {
+        device.say(Frame.PUBREL, id);
+      } else {
+        device.send(device.message(flags | 8, id, path, number.toString()));
+      }
+    });
+    while (true) {
+      fill(device);
+      Frame answer = device.next();
+      if (answer.type() == Frame.DISCONNECT) {
+        return;
+      }
+      heard(device, answer);
+    }
+  }
+
+  private void fill(Device device) {
+    while (unfinished.size() < WINDOW && sent.get() < most) {
+      do {
+        lastId = lastId % IDS + 1;
+      } while (unfinished.containsKey(lastId));
+      int number = sent.getAndIncrement();
+      unfinished.put(lastId, number);
+      device.send(device.message(flags, lastId, path, Integer.toString(number)));
+    }
+  }
+
+  private void heard(Device device, Frame answer) {
+    if (answer.code() != 0 || !unfinished.containsKey(answer.id())) {
+      throw new IllegalStateException("the meter got " + answer);
+    }
+    if (answer.type() == Frame.PUBREC) {
+      released.add(answer.id());
+      device.say(Frame.PUBREL, answer.id());
+    } else {
+      unfinished.remove(answer.id());
+      released.remove(answer.id());
+      acknowledged.incrementAndGet();
+    }
+  }
+
+  /** How many messages are finished. */
+  public int acknowledged() {
+    return acknowledged.get();
+  }
+
+  /** Sends a few more, and says how many there will be in all. */
+  public int finish() {
+    // Not fewer than it may be sending at this moment.
+    most = sent.get() + WINDOW + 1;
+    return most;
+  }
+}

@@ -1,0 +1,26 @@
+package io.escrowmq.device.topics;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Sessions for which something is to be done; each is in each list once at most. */
+final class Agenda {
+
+  /** They may have room for more. */
+  final Set<Session> woken = new LinkedHashSet<>();
+
+  /** Somebody waits for their rows. */
+  final Set<Session> due = new LinkedHashSet<>();
+
+  /** Their rows may be out of date, and are written before the readers' offsets are. */
+  final List<Session> changed = new ArrayList<>();
+
+  static List<Session> take(Collection<Session> sessions) {
+    List<Session> taken = sessions.stream().filter(Session::isAttached).toList();
+    sessions.clear();
+    return taken;
+  }
+}

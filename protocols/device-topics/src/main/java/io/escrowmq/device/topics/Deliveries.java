@@ -1,0 +1,316 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.messages.Filter;
+import io.escrowmq.device.topics.messages.Outgoing;
+import io.escrowmq.device.topics.messages.Publication;
+import io.escrowmq.device.topics.messages.Published;
+import io.escrowmq.device.topics.messages.StoredForm;
+import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Sends messages to sessions, and hears what became of them. */
+final class Deliveries {
+
+  private static final int RETAINED_PAGE = 200;
+  private static final ReadLimits ONE = new ReadLimits(1, 1);
+
+  private final World world;
+
+  /** A stored message, which is decoded when the first session needs it. */
+  static final class Arrival {
+    private final Message message;
+    private final String path;
+    private @Nullable Published published;
+
+    Arrival(Message message, String path) {
+      this.message = message;
+      this.path = path;
+    }
+
+    Published published() {
+      if (published == null) {
+        published = StoredForm.of(message, path);
+      }
+      return published;
+    }
+  }
+
+  Deliveries(World world) {
+    this.world = world;
+  }
+
+  /**
+   * Sends a message of a queue, once for all the filters that want it.
+   *
+   * @param late whether it is passed over if its QoS is 0
+   * @return false if it has to be offered again
+   */
+  boolean offer(Session session, Arrival arrival, List<Subscribed> matching, boolean late) {
+    QueueId queue = arrival.message.queueId();
+    long offset = arrival.message.queueOffset();
+    List<Filter> filters = new ArrayList<>(matching.size());
+    for (Subscribed subscribed : matching) {
+      if (subscribed.hasBegun(queue, offset)) {
+        filters.add(subscribed.filter);
+      }
+    }
+    if (filters.isEmpty()) {
+      return true;
+    }
+    if (!session.hasRoom() || !isKnown(session)) {
+      return false;
+    }
+    deliver(session, arrival.published(), filters, new SessionRow.InQueue(queue, offset), late);
+    return true;
+  }
+
+  /** A user with another secret is to log in again, and must miss nothing meanwhile. */
+  boolean isKnown(Session session) {
+    boolean known = world.rights().isKnown(session.identity.peer().caller());
+    if (!known) {
+      session.dismiss(
+          Link.Ending.NOT_AUTHORIZED, "the user was deleted or disabled, or has another secret");
+    }
+    return known;
+  }
+
+  boolean mayRead(Session session, String path) {
+    return world.rights().mayRead(session.identity.peer().caller(), path);
+  }
+
+  private void deliver(
+      Session session,
+      Published message,
+      List<Filter> filters,
+      SessionRow.Source source,
+      boolean late) {
+    Publication publication = message.publication();
+    boolean own = message.publisher() == session.identity.mark();
+    int wanted = -1;
+    boolean retain = source instanceof SessionRow.OfPath;
+    List<Integer> ids = new ArrayList<>(0);
+    for (Filter filter : filters) {
+      if (!(own && filter.noLocal())) {
+        wanted = Math.max(wanted, filter.qos());
+        retain |= filter.retainAsPublished() && publication.retain();
+        ids.add(filter.id());
+      }
+    }
+    ids.removeIf(id -> id == 0);
+    int qos = Math.min(wanted, publication.qos());
+    if (qos >= (late ? 1 : 0) && mayRead(session, publication.path()) && !isExpired(message)) {
+      Outgoing outgoing = outgoing(session, message, qos, retain, ids);
+      var stored = new SessionRow.Unfinished(outgoing.packetId(), qos, retain, false, ids, source);
+      boolean _ = send(session, outgoing, stored, () -> {});
+    }
+  }
+
+  boolean isExpired(Published message) {
+    boolean expired = message.isExpired(world.time().nowMs());
+    if (expired) {
+      world.counters().count(World.Event.MESSAGES_EXPIRED);
+    }
+    return expired;
+  }
+
+  Outgoing outgoing(
+      Session session, Published message, int qos, boolean retain, List<Integer> ids) {
+    int id = qos == 0 ? 0 : session.flights.nextId();
+    long left = message.secondsLeft(world.time().nowMs());
+    return new Outgoing(message.publication(), qos, retain, ids, left, id, false);
+  }
+
+  /**
+   * Sends a new message.
+   *
+   * @param finished runs when the client has it
+   * @return false if it is too large for the client
+   */
+  boolean send(
+      Session session,
+      Outgoing message,
+      SessionRow.@Nullable Unfinished stored,
+      Runnable finished) {
+    if (!session.link.takes(message)) {
+      world.counters().count(World.Event.MESSAGES_TOO_LARGE);
+      return false;
+    }
+    if (message.qos() == 0) {
+      finished.run();
+    } else {
+      session.flights.add(new Flights.Flight(message.packetId(), message.qos(), stored, finished));
+      session.change();
+    }
+    if (message.qos() == 2) {
+      // After a crash it has to come with the same id, by which the client knows it.
+      session.sayDurably(weight(message), () -> session.link.send(message));
+    } else {
+      session.say(weight(message), () -> session.link.send(message));
+    }
+    world.counters().count(World.Event.MESSAGES_DELIVERED);
+    return true;
+  }
+
+  private static int weight(Outgoing message) {
+    return message.publication().sizeBytes() + Session.WORD_BYTES;
+  }
+
+  /** The client has a message with QoS 1, or will not have one with QoS 2. */
+  void acknowledged(Session session, int packetId, int qos) {
+    Flights.Flight flight = session.flights.find(packetId);
+    if (flight != null && flight.qos == qos && !flight.isReleased()) {
+      finish(session, flight);
+    }
+  }
+
+  /** The client has a message with QoS 2. */
+  void received(Session session, int packetId) {
+    Flights.Flight flight = session.flights.find(packetId);
+    if (flight == null) {
+      session.say(Session.WORD_BYTES, () -> session.link.release(packetId));
+    } else if (flight.qos == 2) {
+      release(session, flight);
+    }
+  }
+
+  /** Once the client has released the id, it would take the same message for a new one. */
+  private void release(Session session, Flights.Flight flight) {
+    flight.release();
+    session.flights.sent(flight);
+    session.sayDurably(Session.WORD_BYTES, () -> session.link.release(flight.id));
+  }
+
+  /** The client has released the id. */
+  void completed(Session session, int packetId) {
+    Flights.Flight flight = session.flights.find(packetId);
+    if (flight != null && flight.isReleased()) {
+      finish(session, flight);
+    }
+  }
+
+  private static void finish(Session session, Flights.Flight flight) {
+    session.flights.finish(flight);
+    session.change();
+    session.wake();
+  }
+
+  /** Sends again what the connection before left unfinished, in its order. Blocks. */
+  void resend(Session session) {
+    for (Flights.Flight flight : session.flights.toResend()) {
+      if (!session.hasRoomToResend() || !isKnown(session)) {
+        return;
+      }
+      Optional<Outgoing> again =
+          Optional.ofNullable(flight.stored)
+              .filter(stored -> !stored.released())
+              .flatMap(stored -> again(session, stored));
+      if (again.isPresent()) {
+        session.flights.sent(flight);
+        session.say(weight(again.get()), () -> session.link.send(again.get()));
+      } else if (flight.qos == 2) {
+        release(session, flight);
+      } else {
+        finish(session, flight);
+      }
+    }
+  }
+
+  /** Empty if the message is gone, or no longer for this client. */
+  private Optional<Outgoing> again(Session session, SessionRow.Unfinished flight) {
+    Optional<Published> found =
+        switch (flight.source()) {
+          case SessionRow.OfPath it -> retained(it.path());
+          case SessionRow.InQueue it -> stored(session, it);
+        };
+    return found
+        .filter(it -> mayRead(session, it.publication().path()))
+        .map(it ->
+            new Outgoing(
+                it.publication(),
+                flight.qos(),
+                flight.retain(),
+                flight.filterIds(),
+                it.secondsLeft(world.time().nowMs()),
+                flight.packetId(),
+                true))
+        .filter(session.link::takes);
+  }
+
+  private Optional<Published> stored(Session session, SessionRow.InQueue place) {
+    List<Message> found =
+        world.services().log().read(place.queue(), place.offset(), ONE).messages();
+    if (found.isEmpty()) {
+      world.troubles().missed(session.identity.key(), 1);
+    }
+    return found.stream()
+        .findFirst()
+        .flatMap(it -> DevicePaths.pathOf(it).map(path -> StoredForm.of(it, path)));
+  }
+
+  /** The retained message of a path, also an expired one. On any thread; blocks. */
+  Optional<Published> retained(String path) {
+    return world.services().retained().find(path).map(it -> StoredForm.of(it, path));
+  }
+
+  /**
+   * Goes on with the retained messages for a new filter. Each is read when there is room for it, so
+   * it is never older than one that the session got live. Blocks.
+   */
+  void greet(Subscribed subscribed) {
+    Session session = subscribed.session;
+    String after = subscribed.retainedAfter;
+    if (after == null || !session.hasRoom() || !isKnown(session)) {
+      return;
+    }
+    Filter filter = subscribed.filter;
+    List<String> paths = candidates(filter.text(), after);
+    session.change();
+    for (String path : paths) {
+      if (DevicePaths.matches(filter.text(), path)) {
+        if (!session.hasRoom()) {
+          return;
+        }
+        retained(path)
+            .filter(it -> !comesLive(it, subscribed))
+            .ifPresent(
+                it -> deliver(session, it, List.of(filter), new SessionRow.OfPath(path), false));
+      }
+      subscribed.retainedAfter = path;
+    }
+    if (paths.size() < RETAINED_PAGE) {
+      subscribed.retainedAfter = null;
+      subscribed.sinceMs = 0;
+    } else {
+      session.wake();
+    }
+  }
+
+  /** One that was sent after the subscription began; a time in the future is a wrong clock's. */
+  private boolean comesLive(Published message, Subscribed subscribed) {
+    return Math.min(message.publication().qos(), subscribed.filter.qos()) > 0
+        && message.sinceMs() > subscribed.sinceMs
+        && message.sinceMs() <= world.time().nowMs();
+  }
+
+  private List<String> candidates(String filter, String after) {
+    String literal = DevicePaths.literalOf(filter);
+    if (literal.equals(filter)) {
+      return after.isEmpty() ? List.of(filter) : List.of();
+    }
+    List<String> paths = new ArrayList<>();
+    if (after.isEmpty() && literal.length() > 1) {
+      // "a/#" wants "a" too.
+      paths.add(literal.substring(0, literal.length() - 1));
+    }
+    String last = after.startsWith(literal) ? after : "";
+    paths.addAll(world.services().retained().paths(literal, last, RETAINED_PAGE));
+    return paths;
+  }
+}

@@ -1,0 +1,120 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.rows.SessionKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Every session by its key. Of one that is away, only this entry is in memory. */
+final class Directory {
+
+  private final NavigableMap<SessionKey, Entry> entries = new TreeMap<>();
+  private final Map<String, Integer> storedByUser = new HashMap<>();
+  private final AtomicLong connected = new AtomicLong();
+  private final AtomicLong stored = new AtomicLong();
+  private long firstEndMs = Long.MAX_VALUE;
+
+  /** A session. */
+  sealed interface Entry {
+
+    long incarnation();
+
+    /** Whether it has a row. */
+    boolean isStored();
+  }
+
+  record Connected(Session session, Attachment attachment) implements Entry {
+
+    @Override
+    public long incarnation() {
+      return session.identity.incarnation();
+    }
+
+    @Override
+    public boolean isStored() {
+      return session.identity.stored();
+    }
+  }
+
+  record Away(long incarnation, long endsAtMs) implements Entry {
+
+    @Override
+    public boolean isStored() {
+      return true;
+    }
+  }
+
+  @Nullable Entry find(SessionKey key) {
+    return entries.get(key);
+  }
+
+  void put(SessionKey key, Entry entry) {
+    remove(key);
+    entries.put(key, entry);
+    count(key, entry, 1);
+    if (entry instanceof Away away) {
+      firstEndMs = Math.min(firstEndMs, away.endsAtMs());
+    }
+  }
+
+  void remove(SessionKey key) {
+    Entry entry = entries.remove(key);
+    if (entry != null) {
+      count(key, entry, -1);
+    }
+  }
+
+  private void count(SessionKey key, Entry entry, int more) {
+    if (entry instanceof Connected) {
+      connected.addAndGet(more);
+    }
+    if (entry.isStored()) {
+      stored.addAndGet(more);
+      storedByUser.merge(key.user(), more, (a, b) -> a + b == 0 ? null : a + b);
+    }
+  }
+
+  int storedOf(String user) {
+    return storedByUser.getOrDefault(user, 0);
+  }
+
+  /** On any thread. */
+  long connected() {
+    return connected.get();
+  }
+
+  /** On any thread. */
+  long stored() {
+    return stored.get();
+  }
+
+  /** Those whose time is over; the caller removes them. */
+  List<SessionKey> expired(long nowMs) {
+    if (nowMs < firstEndMs) {
+      return List.of();
+    }
+    firstEndMs = Long.MAX_VALUE;
+    List<SessionKey> expired = new ArrayList<>();
+    entries.forEach((key, entry) -> {
+      if (entry instanceof Away away) {
+        if (away.endsAtMs() <= nowMs) {
+          expired.add(key);
+        } else {
+          firstEndMs = Math.min(firstEndMs, away.endsAtMs());
+        }
+      }
+    });
+    return expired;
+  }
+
+  Stream<Map.Entry<SessionKey, Entry>> after(Optional<SessionKey> key) {
+    return key.map(it -> entries.tailMap(it, false)).orElse(entries).entrySet().stream();
+  }
+}

@@ -1,0 +1,142 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.messages.Filter;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.devices.DeviceLog;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/**
+ * The queues that connected sessions read, and their filters. A queue has a feed for as long as a
+ * filter is about its topic. For the hub's thread, but for {@link #wants} and {@link #arrived}.
+ */
+final class Feeds {
+
+  final FilterTree tree = new FilterTree();
+
+  /** They may have new messages. */
+  final Set<Feed> fresh = new LinkedHashSet<>();
+
+  private final DeviceLog log;
+  private final Mailbox mailbox;
+  private final Map<String, List<Feed>> byTopic = new HashMap<>();
+  private final Map<String, Integer> named = new ConcurrentHashMap<>();
+  private final AtomicInteger wildcards = new AtomicInteger();
+  private final Set<QueueId> arrivals = ConcurrentHashMap.newKeySet();
+
+  Feeds(DeviceLog log, Mailbox mailbox) {
+    this.log = log;
+    this.mailbox = mailbox;
+  }
+
+  boolean wants(String topic) {
+    return named.containsKey(topic) || (wildcards.get() > 0 && Reach.isOrdinary(topic));
+  }
+
+  void arrived(QueueId queue) {
+    if (arrivals.add(queue)) {
+      mailbox.execute(() -> look(queue));
+    }
+  }
+
+  private void look(QueueId queue) {
+    arrivals.remove(queue);
+    if (wants(queue.topic())) {
+      List<Feed> feeds = grow(queue.topic(), true);
+      if (queue.queue() < feeds.size()) {
+        fresh.add(feeds.get(queue.queue()));
+      }
+    }
+  }
+
+  /**
+   * Gives every queue of a topic a feed.
+   *
+   * @param awaited whether a filter was there before the queue: then it is read from its beginning
+   */
+  private List<Feed> grow(String topic, boolean awaited) {
+    int queues = log.queues(topic);
+    List<Feed> feeds = byTopic.getOrDefault(topic, List.of());
+    Optional<String> level = queues > feeds.size() ? DevicePaths.levelOf(topic) : Optional.empty();
+    if (level.isEmpty()) {
+      return feeds;
+    }
+    List<Feed> more = new ArrayList<>(feeds);
+    for (int number = feeds.size(); number < queues; number++) {
+      QueueId queue = new QueueId(topic, number);
+      more.add(new Feed(queue, level.get(), awaited ? 0 : log.bounds(queue).max()));
+    }
+    fresh.addAll(more.subList(feeds.size(), queues));
+    byTopic.put(topic, more);
+    return more;
+  }
+
+  /** Begins to read for a filter that is not shared. If that fails, nothing has changed. */
+  void open(Filter filter) {
+    boolean all = DevicePaths.isAboutAllTopics(filter.text());
+    String topic = DevicePaths.topicOf(filter.text());
+    boolean awaited = all ? wildcards.get() > 0 : wants(topic);
+    // Before the queues are looked at: what comes after that look is then announced.
+    count(filter, 1);
+    try {
+      if (all) {
+        log.topics().stream()
+            .filter(Reach::isOrdinary)
+            .forEach(it -> grow(it, awaited || named.containsKey(it)));
+      } else {
+        grow(topic, awaited);
+      }
+    } catch (RuntimeException e) {
+      close(filter);
+      throw e;
+    }
+  }
+
+  /** Undoes {@link #open}. */
+  void close(Filter filter) {
+    count(filter, -1);
+    List<String> topics =
+        DevicePaths.isAboutAllTopics(filter.text())
+            ? List.copyOf(byTopic.keySet())
+            : List.of(DevicePaths.topicOf(filter.text()));
+    for (String topic : topics) {
+      List<Feed> unread = wants(topic) ? null : byTopic.remove(topic);
+      if (unread != null) {
+        unread.forEach(feed -> feed.dropped = true);
+      }
+    }
+  }
+
+  private void count(Filter filter, int more) {
+    if (DevicePaths.isAboutAllTopics(filter.text())) {
+      wildcards.addAndGet(more);
+    } else {
+      named.merge(DevicePaths.topicOf(filter.text()), more, (a, b) -> a + b == 0 ? null : a + b);
+    }
+  }
+
+  List<Feed> of(Reach reach) {
+    return reach
+        .among(byTopic.keySet())
+        .flatMap(topic -> byTopic.getOrDefault(topic, List.of()).stream())
+        .toList();
+  }
+
+  Stream<Feed> all() {
+    return byTopic.values().stream().flatMap(List::stream);
+  }
+
+  /** The topics that filters name. On any thread. */
+  List<String> named() {
+    return List.copyOf(named.keySet());
+  }
+}

@@ -1,0 +1,93 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.devices.DeviceLog;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.ReadLimits;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads queues page by page. A session that has room for few messages at a time comes back to the
+ * same page, so the last ones are kept, up to {@link #MOST_KEPT_BYTES}.
+ */
+final class Pages {
+
+  private static final ReadLimits PAGE = new ReadLimits(1_024, 1 << 20);
+  private static final long MOST_KEPT_BYTES = 32 << 20;
+  private static final int ENTRY_BYTES = 200;
+
+  private final DeviceLog log;
+  private final Deque<Page> kept = new ArrayDeque<>();
+  private long keptBytes;
+
+  /** A message and its path. */
+  record Entry(Message message, String path) {}
+
+  /**
+   * Consecutive messages.
+   *
+   * @param from the offset of the first; above the wanted one if that message was deleted
+   * @param more whether the queue had more after them
+   */
+  record Page(Feed feed, long from, List<Entry> entries, long bytes, boolean more) {
+
+    long end() {
+      return from + entries.size();
+    }
+
+    Entry at(long offset) {
+      return entries.get((int) (offset - from));
+    }
+  }
+
+  Pages(DeviceLog log) {
+    this.log = log;
+  }
+
+  /** From the store. */
+  Page read(Feed feed, long offset) {
+    long from = offset;
+    MessageBatch batch = log.read(feed.queue, from, PAGE);
+    while (batch.messages().isEmpty() && from < batch.bounds().min()) {
+      from = batch.bounds().min();
+      batch = log.read(feed.queue, from, PAGE);
+    }
+    List<Entry> entries = new ArrayList<>(batch.messages().size());
+    long bytes = 0;
+    for (Message message : batch.messages()) {
+      entries.add(new Entry(message, DevicePaths.pathOf(feed.level, message.tags().orElse(""))));
+      bytes += message.size() + ENTRY_BYTES;
+    }
+    return new Page(feed, from, entries, bytes, from + entries.size() < batch.bounds().max());
+  }
+
+  /** A page that has the offset, or the first after it. */
+  Page around(Feed feed, long offset) {
+    Map.Entry<Long, Page> known = feed.pages.floorEntry(offset);
+    if (known != null && offset < known.getValue().end()) {
+      return known.getValue();
+    }
+    Page page = read(feed, offset);
+    if (!page.entries().isEmpty()) {
+      feed.pages.put(page.from(), page);
+      kept.add(page);
+      keptBytes += page.bytes();
+      forgetBeyond(MOST_KEPT_BYTES);
+    }
+    return page;
+  }
+
+  /** Forgets the oldest. */
+  void forgetBeyond(long bytes) {
+    while (keptBytes > bytes) {
+      Page oldest = kept.removeFirst();
+      keptBytes -= oldest.bytes();
+      oldest.feed().pages.remove(oldest.from());
+    }
+  }
+}

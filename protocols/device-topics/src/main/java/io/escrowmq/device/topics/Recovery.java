@@ -1,0 +1,97 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.rows.DeviceTable;
+import io.escrowmq.device.topics.rows.Journal;
+import io.escrowmq.device.topics.rows.ReaderRow;
+import io.escrowmq.device.topics.rows.SessionKey;
+import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.device.topics.rows.WillRow;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Tables;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads what the server before left. Sessions that were connected then get the readers' offsets
+ * into their own rows, before any reader moves again.
+ */
+record Recovery(World world, Directory directory, Wills wills) {
+
+  /** Blocks. If a read fails, nothing has changed. */
+  void run() {
+    Journal journal = world.journal();
+    List<Runnable> changes = new ArrayList<>();
+    Map<String, Map<QueueId, Long>> readers = new HashMap<>();
+    journal.scan(
+        DeviceTable.READERS,
+        Bytes.EMPTY,
+        row -> {
+          ReaderRow reader = ReaderRow.of(row.key(), row.value());
+          readers
+              .computeIfAbsent(reader.queue().topic(), _ -> new HashMap<>())
+              .put(reader.queue(), reader.offset());
+          changes.add(() -> journal.delete(DeviceTable.READERS, row.key()));
+        });
+    Map<SessionKey, Long> incarnations = new HashMap<>();
+    journal.scan(
+        DeviceTable.SESSIONS,
+        Bytes.EMPTY,
+        row -> {
+          SessionKey key = SessionKey.of(row.key());
+          SessionRow session = SessionRow.of(row.value());
+          incarnations.put(key, session.incarnation());
+          changes.add(session(key, session, readers));
+        });
+    journal.scan(
+        DeviceTable.RECEIVED,
+        Bytes.EMPTY,
+        row -> {
+          SessionKey key = SessionKey.of(row.key());
+          Long incarnation = incarnations.get(key);
+          if (incarnation == null
+              || !row.key().startsWith(Bytes.wrap(key.below(incarnation).toArray()))) {
+            changes.add(() -> journal.delete(DeviceTable.RECEIVED, row.key()));
+          }
+        });
+    journal.scan(
+        DeviceTable.WILLS,
+        Bytes.EMPTY,
+        row -> {
+          Bytes key = row.key();
+          long delaySeconds = WillRow.of(row.value()).delaySeconds();
+          changes.add(() -> wills.recovered(key, delaySeconds));
+        });
+    changes.forEach(Runnable::run);
+  }
+
+  private Runnable session(
+      SessionKey key, SessionRow row, Map<String, Map<QueueId, Long>> readers) {
+    if (row.awaySinceMs() != SessionRow.CONNECTED) {
+      Directory.Away away = away(row);
+      return () -> directory.put(key, away);
+    }
+    Map<QueueId, Long> reached = new HashMap<>();
+    Reach.of(row)
+        .among(readers.keySet())
+        .forEach(topic -> reached.putAll(readers.getOrDefault(topic, Map.of())));
+    SessionRow left = row.left(world.time().nowMs(), reached);
+    Bytes lifted = left.value();
+    // Without the readers' offsets it gets messages again, which is better than to lose it.
+    Bytes value =
+        lifted.size() <= Tables.MAX_VALUE_BYTES
+            ? lifted
+            : row.left(left.awaySinceMs(), Map.of()).value();
+    Directory.Away away = away(left);
+    return () -> {
+      world.journal().put(DeviceTable.SESSIONS, key.bytes(), value);
+      directory.put(key, away);
+    };
+  }
+
+  private static Directory.Away away(SessionRow row) {
+    return new Directory.Away(row.incarnation(), row.awaySinceMs() + row.expirySeconds() * 1000);
+  }
+}

@@ -1,0 +1,262 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.messages.Filter;
+import io.escrowmq.device.topics.messages.Outgoing;
+import io.escrowmq.device.topics.messages.Published;
+import io.escrowmq.device.topics.messages.StoredForm;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.PopAnswer;
+import io.escrowmq.spi.protocol.PopLease;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.PopServices;
+import io.escrowmq.spi.protocol.QueueStride;
+import io.escrowmq.spi.protocol.ServerPush;
+import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.Message;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A session as a member of a consumer group. It asks only while the session has room, and what it
+ * has not finished goes back to the group when it ends. For the hub's thread.
+ */
+final class SharedFeed {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SharedFeed.class);
+  private static final int MOST_AT_ONCE = 32;
+  private static final long LEASE_MS = 60_000;
+  private static final long WAIT_MS = 20_000;
+  private static final long PAUSE_MS = 500;
+
+  private final Subscribed subscribed;
+  private final World world;
+  private final Deliveries deliveries;
+  private final PopServices popping;
+  private final Member member;
+  private final Deque<Leased> waiting = new ArrayDeque<>();
+  private final Set<Delivery> unfinished = new LinkedHashSet<>();
+  private final List<Delivery> finished = new ArrayList<>();
+  private boolean asking;
+
+  private record Leased(Message message, Delivery delivery) {}
+
+  /** The session as the broker sees it. */
+  private record Member(Peer peer, String group, AtomicBoolean open) implements ClientConnection {
+
+    @Override
+    public String id() {
+      return "device-" + peer.clientId();
+    }
+
+    @Override
+    public InetSocketAddress remoteAddress() {
+      return peer.address();
+    }
+
+    @Override
+    public String clientDescription() {
+      return "device";
+    }
+
+    @Override
+    public boolean isOpen() {
+      return open.get();
+    }
+
+    @Override
+    public boolean push(ServerPush push) {
+      return false;
+    }
+
+    @Override
+    public Optional<Caller> caller() {
+      return peer.caller().user().map(_ -> peer.caller());
+    }
+  }
+
+  SharedFeed(Subscribed subscribed, World world, Deliveries deliveries) {
+    Peer peer = subscribed.session.identity.peer();
+    this.subscribed = subscribed;
+    this.world = world;
+    this.deliveries = deliveries;
+    this.popping = world.services().broker().as(peer.caller()).consuming().popping();
+    this.member = new Member(peer, subscribed.filter.group(), new AtomicBoolean(true));
+  }
+
+  /** Does what there is room for; false once there will never be anything to do. */
+  boolean pump() {
+    Session session = subscribed.session;
+    while (!waiting.isEmpty() && session.hasRoom() && deliveries.isKnown(session)) {
+      deliver(waiting.removeFirst());
+    }
+    settle(List.of());
+    if (member.isOpen() && !asking && waiting.isEmpty() && session.hasRoom()) {
+      ask(Math.min(MOST_AT_ONCE, session.identity.window() - session.flights.size()));
+    }
+    return member.isOpen() || !unfinished.isEmpty();
+  }
+
+  private void deliver(Leased leased) {
+    Session session = subscribed.session;
+    Filter filter = subscribed.filter;
+    Delivery delivery = leased.delivery();
+    String path = DevicePaths.pathOf(leased.message()).orElseThrow();
+    unfinished.add(delivery);
+    if (!deliveries.mayRead(session, path)) {
+      // To pass it over would lose it for the members that may have it.
+      session.dismiss(
+          Link.Ending.NOT_AUTHORIZED, "the user may not Sub all that " + filter.text() + " brings");
+      return;
+    }
+    Runnable done =
+        () -> {
+          unfinished.remove(delivery);
+          finished.add(delivery);
+        };
+    Published message = StoredForm.of(leased.message(), path);
+    if (deliveries.isExpired(message)) {
+      done.run();
+      return;
+    }
+    Outgoing outgoing =
+        deliveries.outgoing(
+            session,
+            message,
+            Math.min(filter.qos(), message.publication().qos()),
+            filter.retainAsPublished() && message.publication().retain(),
+            filter.id() == 0 ? List.of() : List.of(filter.id()));
+    if (!deliveries.send(session, outgoing, null, done)) {
+      // It comes again when its lease is over, and ends as a dead letter if no member takes it.
+      unfinished.remove(delivery);
+    }
+  }
+
+  private void ask(int most) {
+    asking = true;
+    Filter filter = subscribed.filter;
+    String topic = DevicePaths.topicOf(filter.paths());
+    Optional<Subscription> narrower =
+        filter.isWholeTopic()
+            ? Optional.empty()
+            : Optional.of(new Subscription(topic, DevicePaths.FILTER_TYPE, filter.paths(), 0));
+    PopRequest request =
+        new PopRequest(
+            member,
+            member.group(),
+            topic,
+            PopRequest.ANY_QUEUE,
+            QueueStride.ALL,
+            most,
+            LEASE_MS,
+            WAIT_MS,
+            false,
+            narrower,
+            false,
+            "");
+    var _ =
+        CompletableFuture.supplyAsync(() -> popping.pop(request), world.blocking())
+            .thenCompose(answer -> answer.thenApply(SharedFeed::leased))
+            .whenCompleteAsync(this::answered, world.mailbox());
+  }
+
+  private static List<Leased> leased(PopAnswer answer) {
+    try (answer) {
+      if (answer.status() == PopAnswer.Status.TOO_MANY_WAITING) {
+        throw Refusals.notServing("too many consumers wait for messages");
+      }
+      PopLease lease = answer.lease();
+      return answer.messages().stream()
+          .map(it ->
+              new Leased(
+                  it.copy(),
+                  new Delivery(
+                      it.queueId(), it.queueOffset(), lease.popTimeMs(), lease.generation())))
+          .toList();
+    }
+  }
+
+  private void answered(List<Leased> messages, @Nullable Throwable failure) {
+    if (failure == null) {
+      waiting.addAll(messages);
+      askAgain();
+      return;
+    }
+    BrokerException refusal = Refusals.of(failure);
+    if (!Refusals.isFinal(refusal) || refusal.code() == ErrorCode.TOPIC_NOT_FOUND) {
+      CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, world.mailbox())
+          .execute(this::askAgain);
+    } else if (member.isOpen()) {
+      subscribed.session.dismiss(
+          refusal.code() == ErrorCode.NO_PERMISSION
+              ? Link.Ending.NOT_AUTHORIZED
+              : Link.Ending.FAILED,
+          refusal.describe());
+    }
+  }
+
+  private void askAgain() {
+    asking = false;
+    if (member.isOpen()) {
+      subscribed.session.wake();
+    } else {
+      close(false);
+    }
+  }
+
+  /**
+   * Asks for nothing more, and gives back what the client has not had.
+   *
+   * @param gone whether the client will not finish what it has had either
+   */
+  void close(boolean gone) {
+    member.open().set(false);
+    List<Delivery> back = new ArrayList<>(waiting.stream().map(Leased::delivery).toList());
+    waiting.clear();
+    if (gone) {
+      back.addAll(unfinished);
+      unfinished.clear();
+    }
+    settle(back);
+  }
+
+  /** What is not acknowledged here, or not given back, comes again when its lease is over. */
+  private void settle(List<Delivery> back) {
+    if (finished.isEmpty() && back.isEmpty()) {
+      return;
+    }
+    List<Delivery> done = List.copyOf(finished);
+    finished.clear();
+    world
+        .blocking()
+        .execute(() -> {
+          try {
+            if (!done.isEmpty()) {
+              var _ = popping.ack(member.group(), done).toCompletableFuture().join();
+            }
+            if (!back.isEmpty()) {
+              var _ = popping.leases().hold(member.group(), back, 0).toCompletableFuture().join();
+            }
+          } catch (RuntimeException e) {
+            LOG.debug(
+                "Messages of group {} come again: {}", member.group(), Refusals.of(e).describe());
+          }
+        });
+  }
+}

@@ -1,0 +1,88 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.rows.SessionKey;
+import io.escrowmq.spi.protocol.devices.DeviceTrouble;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What went wrong lately; of more than {@link #MOST} the oldest are forgotten. Thread-safe. */
+final class Troubles {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Troubles.class);
+  private static final int MOST = 1_000;
+
+  /** A client that lost its network takes its own session over, but not so often in a row. */
+  private static final int SUSPICIOUS_TAKE_OVERS = 3;
+
+  private static final long IN_A_ROW_MS = Duration.ofMinutes(1).toMillis();
+  private static final long SHARED_MS = Duration.ofMinutes(10).toMillis();
+  private static final long MISSED_MS = Duration.ofDays(1).toMillis();
+  private static final long ELSEWHERE_MS = Duration.ofMinutes(1).toMillis();
+
+  private final TimeSource time;
+  private final SequencedMap<About, DeviceTrouble> known = new LinkedHashMap<>();
+  private long missedMessages;
+
+  private record About(DeviceTrouble.Kind kind, SessionKey whom) {}
+
+  Troubles(TimeSource time) {
+    this.time = time;
+  }
+
+  synchronized void takenOver(SessionKey session) {
+    if (add(DeviceTrouble.Kind.CLIENT_ID_SHARED, session, 1, IN_A_ROW_MS)
+        == SUSPICIOUS_TAKE_OVERS) {
+      LOG.warn(
+          "Connections with the client id {} push each other out; give each device its own",
+          session);
+    }
+  }
+
+  synchronized void missed(SessionKey session, long messages) {
+    missedMessages += messages;
+    long _ = add(DeviceTrouble.Kind.MESSAGES_MISSED, session, messages, MISSED_MS);
+  }
+
+  synchronized void elsewhere(String topic) {
+    if (add(DeviceTrouble.Kind.TOPIC_ELSEWHERE, new SessionKey("", topic), 1, ELSEWHERE_MS) == 1) {
+      LOG.warn(
+          "Devices get only a part of topic {}: other brokers have it too. Delete it there", topic);
+    }
+  }
+
+  private long add(DeviceTrouble.Kind kind, SessionKey whom, long more, long rememberedMs) {
+    long nowMs = time.nowMs();
+    About about = new About(kind, whom);
+    DeviceTrouble before = known.remove(about);
+    long count =
+        more + (before == null || nowMs - before.atMs() > rememberedMs ? 0 : before.count());
+    known.put(about, new DeviceTrouble(kind, whom.user(), whom.clientId(), count, nowMs));
+    if (known.size() > MOST) {
+      known.pollFirstEntry();
+    }
+    return count;
+  }
+
+  /** Those that still matter, newest first. */
+  synchronized List<DeviceTrouble> current() {
+    long nowMs = time.nowMs();
+    return known.reversed().values().stream().filter(it -> matters(it, nowMs - it.atMs())).toList();
+  }
+
+  private static boolean matters(DeviceTrouble trouble, long ageMs) {
+    return switch (trouble.kind()) {
+      case CLIENT_ID_SHARED -> trouble.count() >= SUSPICIOUS_TAKE_OVERS && ageMs < SHARED_MS;
+      case MESSAGES_MISSED -> ageMs < MISSED_MS;
+      case TOPIC_ELSEWHERE -> ageMs < ELSEWHERE_MS;
+    };
+  }
+
+  synchronized long missedMessages() {
+    return missedMessages;
+  }
+}

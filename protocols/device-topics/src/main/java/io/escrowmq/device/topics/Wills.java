@@ -1,0 +1,194 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.rows.DeviceTable;
+import io.escrowmq.device.topics.rows.SessionKey;
+import io.escrowmq.device.topics.rows.WillRow;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What is sent for clients that vanish. A will's row is written before its client hears that it is
+ * connected, and deleted in the batch that stores its message.
+ */
+final class Wills {
+
+  /** After a crash every client is gone; its will waits so long for it to come back. */
+  static final Duration GRACE = Duration.ofSeconds(30);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
+  private static final long PAUSE_MS = 1_000;
+
+  private final World world;
+  private final Map<SessionKey, List<Pending>> bySession = new HashMap<>();
+
+  /** Those whose clients are gone. */
+  private final Set<Pending> waiting = new LinkedHashSet<>();
+
+  private static final class Pending {
+    private final SessionKey session;
+    private final Bytes row;
+    private final long delaySeconds;
+    private long dueAtMs = Long.MAX_VALUE;
+
+    /** Whether the server went away, and not the client. */
+    private boolean orphan;
+
+    Pending(SessionKey session, Bytes row, long delaySeconds) {
+      this.session = session;
+      this.row = row;
+      this.delaySeconds = delaySeconds;
+    }
+  }
+
+  Wills(World world) {
+    this.world = world;
+  }
+
+  void add(Hello hello, Hello.Will will) {
+    SessionKey key = hello.peer().key();
+    Bytes row = Bytes.wrap(key.below(world.random().number()).toArray());
+    long delaySeconds = Math.min(will.delaySeconds(), hello.expirySeconds());
+    WillRow value = new WillRow(hello.peer().address().getAddress(), delaySeconds, will.message());
+    world.journal().put(DeviceTable.WILLS, row, value.value());
+    bySession
+        .computeIfAbsent(key, _ -> new ArrayList<>(1))
+        .add(new Pending(key, row, will.delaySeconds()));
+  }
+
+  /** A will that the server before left. */
+  void recovered(Bytes row, long delaySeconds) {
+    Pending will = new Pending(SessionKey.of(row), row, delaySeconds);
+    will.orphan = true;
+    will.dueAtMs = world.time().nowMs() + Math.max(GRACE.toMillis(), delaySeconds * 1000);
+    bySession.computeIfAbsent(will.session, _ -> new ArrayList<>(1)).add(will);
+    waiting.add(will);
+  }
+
+  /** The connection ended without taking its will back; the session goes on for so long. */
+  void lost(SessionKey session, long expirySeconds) {
+    long nowMs = world.time().nowMs();
+    for (Pending will : List.copyOf(bySession.getOrDefault(session, List.of()))) {
+      will.dueAtMs = nowMs + Math.min(will.delaySeconds, expirySeconds) * 1000;
+      waiting.add(will);
+      if (will.dueAtMs <= nowMs) {
+        send(will);
+      }
+    }
+  }
+
+  /**
+   * The client is back.
+   *
+   * @param resumed whether its session goes on
+   */
+  void returned(SessionKey session, boolean resumed) {
+    long nowMs = world.time().nowMs();
+    settle(session, will -> !will.orphan && (!resumed || will.dueAtMs <= nowMs));
+  }
+
+  void takeBack(SessionKey session) {
+    settle(session, _ -> false);
+  }
+
+  void sendNow(SessionKey session) {
+    settle(session, _ -> true);
+  }
+
+  private void settle(SessionKey session, Predicate<Pending> isSent) {
+    for (Pending will : List.copyOf(bySession.getOrDefault(session, List.of()))) {
+      if (isSent.test(will)) {
+        send(will);
+      } else {
+        forget(will);
+        world.journal().delete(DeviceTable.WILLS, will.row);
+      }
+    }
+  }
+
+  boolean has(SessionKey session) {
+    return bySession.containsKey(session);
+  }
+
+  void sendDue() {
+    long nowMs = world.time().nowMs();
+    waiting.stream().filter(will -> will.dueAtMs <= nowMs).toList().forEach(this::send);
+  }
+
+  private void forget(Pending will) {
+    waiting.remove(will);
+    bySession.computeIfPresent(
+        will.session,
+        (_, wills) -> {
+          wills.remove(will);
+          return wills.isEmpty() ? null : wills;
+        });
+  }
+
+  private void send(Pending will) {
+    forget(will);
+    world.journal().then(() -> publish(will));
+  }
+
+  /** Once, however often it is tried: the row is the message's precondition. */
+  private void publish(Pending will) {
+    String table = DeviceTable.WILLS.table();
+    try {
+      world
+          .services()
+          .rows()
+          .get(table, will.row)
+          .ifPresent(row -> {
+            WillRow stored = WillRow.of(row.value());
+            Optional<Principal> user =
+                world.services().broker().authority().principal(will.session.user());
+            Peer peer =
+                new Peer(
+                    new Caller(user, stored.from(), _ -> {}),
+                    will.session.clientId(),
+                    new InetSocketAddress(stored.from(), 0));
+            List<Mutation> once =
+                List.of(
+                    new Mutation.Require(table, will.row, row.version()),
+                    new Mutation.Delete(table, will.row));
+            var _ =
+                world
+                    .publish(peer, will.session.mark(), stored.message(), once)
+                    .whenCompleteAsync((_, failure) -> published(will, failure), world.mailbox());
+          });
+    } catch (BrokerException e) {
+      published(will, e);
+    }
+  }
+
+  private void published(Pending will, @Nullable Throwable failure) {
+    if (failure == null) {
+      world.counters().count(World.Event.WILLS_SENT);
+      return;
+    }
+    BrokerException refusal = Refusals.of(failure);
+    if (Refusals.isFinal(refusal)) {
+      LOG.warn("The will of client {} is not sent: {}", will.session, refusal.describe());
+      world.counters().count(World.Event.WILLS_REFUSED);
+      world.journal().delete(DeviceTable.WILLS, will.row);
+    } else {
+      will.dueAtMs = world.time().nowMs() + PAUSE_MS;
+      waiting.add(will);
+    }
+  }
+}

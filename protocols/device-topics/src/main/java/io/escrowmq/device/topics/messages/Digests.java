@@ -1,0 +1,21 @@
+package io.escrowmq.device.topics.messages;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Short names for long texts. Stateless. */
+public final class Digests {
+
+  private Digests() {}
+
+  /** The SHA-256 of a text's UTF-8. */
+  public static byte[] of(String text) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java runtime has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.escrowmq.device.topics.messages;
+
+import io.escrowmq.protocol.net.Packing;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageProperties;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Makes ordinary messages of those of devices, and back. Stateless. */
+public final class StoredForm {
+
+  private static final String KEYS = "mq-keys";
+  private static final String ORDER = "mq-order";
+  private static final String DELIVER_AT = "mq-deliver-at";
+  private static final String PACKED = "mq-packed";
+
+  /** Properties by which devices set and see what other protocols have fields for. */
+  private static final Map<String, String> FIELDS =
+      Map.of(
+          KEYS, MessageProperties.KEYS,
+          ORDER, PropertyNames.ORDERING_KEY,
+          DELIVER_AT, MessageProperties.DELIVER_AT_MS);
+
+  private static final String PRODUCER_GROUP = "devices";
+
+  /** More than this is no message but an attempt to fill the memory. */
+  private static final int MOST_UNPACKED_BYTES = 16 << 20;
+
+  private static final int ZSTD = 0x28B52FFD;
+  private static final int LZ4 = 0x04224D18;
+
+  private StoredForm() {}
+
+  /**
+   * What the broker is asked to store.
+   *
+   * @param publisher as in {@link Published}
+   * @throws BrokerException if the path or the delivery time is none
+   */
+  public static SendRequest request(
+      Publication message, long publisher, InetSocketAddress from, long nowMs) {
+    DevicePaths.checkPath(message.path());
+    Map<String, String> stored = new LinkedHashMap<>();
+    boolean plain = true;
+    for (Extras.Property property : message.extras().properties()) {
+      plain &= put(stored, property);
+    }
+    String tag = DevicePaths.tagOf(message.path());
+    if (!tag.isEmpty()) {
+      stored.put(MessageProperties.TAGS, tag);
+    }
+    Extras extras = plain ? message.extras().with(List.of()) : message.extras();
+    byte[] envelope =
+        new Envelope(message.qos(), message.retain(), publisher, extras)
+            .write(new FieldWriter())
+            .toArray();
+    stored.put(PropertyNames.DEVICE, Base64.getEncoder().withoutPadding().encodeToString(envelope));
+    return new SendRequestBuilder(DevicePaths.topicOf(message.path()))
+        .sender(PRODUCER_GROUP, "", from, nowMs)
+        .contents(MessageProperties.format(stored), message.payload().duplicate())
+        .build();
+  }
+
+  /** False if it cannot be told from the stored properties how and where it was said. */
+  private static boolean put(Map<String, String> stored, Extras.Property property) {
+    String name = property.name();
+    String value = property.value();
+    if (!(name + value).codePoints().allMatch(DevicePaths::isPrintable)) {
+      return false;
+    }
+    String field = FIELDS.get(name);
+    if (field != null) {
+      if (name.equals(DELIVER_AT) && !value.matches("\\d{1,18}")) {
+        throw new BrokerException(
+            ErrorCode.INVALID_PARAMETER,
+            "the property " + DELIVER_AT + " is no time",
+            "Write milliseconds since 1970.");
+      }
+      stored.put(field, value);
+      return false;
+    }
+    return !name.isBlank() && !PropertyNames.isReserved(name) && stored.put(name, value) == null;
+  }
+
+  /** A stored message of any protocol, whose bytes stay valid. Never fails. */
+  public static Published of(Message message, String path) {
+    Map<String, String> stored = MessageProperties.parse(message.propertiesText());
+    Envelope envelope = envelope(stored.get(PropertyNames.DEVICE));
+    List<Extras.Property> properties = new ArrayList<>(envelope.extras().properties());
+    if (properties.isEmpty()) {
+      addOwn(stored, properties);
+    }
+    ByteBuffer body = message.body();
+    if ((message.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0) {
+      body = unpacked(body, properties);
+    }
+    Publication publication =
+        new Publication(
+            path, body, envelope.qos(), envelope.retain(), envelope.extras().with(properties));
+    // A delayed message is stored when its time has come; a retained copy has no such time.
+    long sinceMs = message.storeTimeMs() > 0 ? message.storeTimeMs() : message.bornTimeMs();
+    return new Published(publication, envelope.publisher(), sinceMs);
+  }
+
+  private static Envelope envelope(@Nullable String text) {
+    if (text == null) {
+      return Envelope.FOREIGN;
+    }
+    try {
+      return Envelope.read(new FieldReader(Base64.getDecoder().decode(text)));
+    } catch (IllegalArgumentException | BufferUnderflowException _) {
+      // No device wrote it: the message is another protocol's, whatever it calls its properties.
+      return Envelope.FOREIGN;
+    }
+  }
+
+  private static void addOwn(Map<String, String> stored, List<Extras.Property> properties) {
+    stored.forEach((name, value) -> {
+      if (!PropertyNames.isReserved(name)) {
+        properties.add(new Extras.Property(Envelope.printable(name), Envelope.printable(value)));
+      }
+    });
+    for (String name : List.of(KEYS, ORDER, DELIVER_AT)) {
+      String value = stored.getOrDefault(FIELDS.get(name), "");
+      if (!value.isEmpty()) {
+        properties.add(new Extras.Property(name, Envelope.printable(value)));
+      }
+    }
+  }
+
+  /** RocketMQ's producers pack long bodies, with zlib unless they are told otherwise. */
+  private static ByteBuffer unpacked(ByteBuffer body, List<Extras.Property> properties) {
+    String packing;
+    try {
+      long length = Packing.ZLIB.length(body.duplicate(), MOST_UNPACKED_BYTES);
+      if (length <= MOST_UNPACKED_BYTES) {
+        return ByteBuffer.wrap(Packing.ZLIB.unpack(body.duplicate(), (int) length));
+      }
+      packing = "zlib";
+    } catch (IOException _) {
+      int mark = body.remaining() < Integer.BYTES ? 0 : body.getInt(body.position());
+      packing =
+          switch (mark) {
+            case ZSTD -> "zstd";
+            case LZ4 -> "lz4";
+            default -> "unknown";
+          };
+    }
+    properties.add(new Extras.Property(PACKED, packing));
+    return body;
+  }
+}

@@ -1,0 +1,220 @@
+package io.escrowmq.device.topics.rows;
+
+import io.escrowmq.device.topics.messages.FieldReader;
+import io.escrowmq.device.topics.messages.FieldWriter;
+import io.escrowmq.device.topics.messages.Filter;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All of a session in one row, so that it changes at once.
+ *
+ * @param incarnation tells it from earlier sessions of its client
+ * @param awaySinceMs when its connection ended, milliseconds since the epoch; {@link #CONNECTED}
+ *     while it has one
+ * @param address from which it connected last
+ * @param level in these queues it has had everything below the offset; while it is connected, also
+ *     everything below that of the {@link ReaderRow}. A queue that is not listed has 0 here
+ * @param behind in these queues it has had everything below the offset, and no more
+ * @param flights messages that it was sent and has not finished, oldest first
+ */
+public record SessionRow(
+    long incarnation,
+    long expirySeconds,
+    long awaySinceMs,
+    String address,
+    List<Wanted> filters,
+    Map<QueueId, Long> level,
+    Map<QueueId, Long> behind,
+    List<Unfinished> flights) {
+
+  /** See {@link #awaySinceMs}. */
+  public static final long CONNECTED = 0;
+
+  private static final int FORMAT = 1;
+  private static final int QOS = 0x03;
+  private static final int NO_LOCAL = 0x04;
+  private static final int AS_PUBLISHED = 0x08;
+  private static final int SCANNING = 0x10;
+  private static final int RETAIN = 0x04;
+  private static final int RELEASED = 0x08;
+  private static final int OF_A_PATH = 0x10;
+
+  /**
+   * A subscription.
+   *
+   * @param from where it begins, in queues in which the session was not yet there
+   * @param retainedAfter the last path whose retained message it has had, empty before the first;
+   *     null if it has had all
+   * @param sinceMs when it asked for those, milliseconds since the epoch; 0 if it has had all
+   */
+  public record Wanted(
+      Filter filter, Map<QueueId, Long> from, @Nullable String retainedAfter, long sinceMs) {}
+
+  /**
+   * A message that was sent.
+   *
+   * @param released whether the client has it, and is told to release its id
+   */
+  public record Unfinished(
+      int packetId,
+      int qos,
+      boolean retain,
+      boolean released,
+      List<Integer> filterIds,
+      Source source) {}
+
+  /** Where a message is found again. */
+  public sealed interface Source {}
+
+  /** In a queue. */
+  public record InQueue(QueueId queue, long offset) implements Source {}
+
+  /** Among the retained ones. */
+  public record OfPath(String path) implements Source {}
+
+  /** A new session. */
+  public static SessionRow empty(long incarnation) {
+    return new SessionRow(incarnation, 0, CONNECTED, "", List.of(), Map.of(), Map.of(), List.of());
+  }
+
+  /** The first offset of a queue that it has not had, if it is away. */
+  public long cursor(QueueId queue) {
+    Long exact = behind.get(queue);
+    return exact != null ? exact : level.getOrDefault(queue, 0L);
+  }
+
+  /**
+   * The same after a crash, which ended its connection.
+   *
+   * @param readers the stored offsets of the queues that it reads
+   */
+  public SessionRow left(long nowMs, Map<QueueId, Long> readers) {
+    Map<QueueId, Long> reached = new HashMap<>(level);
+    readers.forEach((queue, offset) -> reached.merge(queue, offset, Math::max));
+    reached.keySet().removeAll(behind.keySet());
+    return new SessionRow(
+        incarnation, expirySeconds, nowMs, address, filters, reached, behind, flights);
+  }
+
+  /** The value of its row. */
+  public Bytes value() {
+    FieldWriter out = new FieldWriter().number(FORMAT, 1).number(incarnation, 8);
+    out.number(expirySeconds, 4).number(awaySinceMs, 8).text(address).number(filters.size(), 2);
+    filters.forEach(wanted -> write(wanted, out));
+    write(level, out);
+    write(behind, out);
+    out.number(flights.size(), 2);
+    flights.forEach(flight -> write(flight, out));
+    return Bytes.wrap(out.toArray());
+  }
+
+  private static void write(Wanted wanted, FieldWriter out) {
+    Filter filter = wanted.filter();
+    String after = wanted.retainedAfter();
+    int flags =
+        filter.qos()
+            | bit(filter.noLocal(), NO_LOCAL)
+            | bit(filter.retainAsPublished(), AS_PUBLISHED)
+            | bit(after != null, SCANNING);
+    out.text(filter.text()).number(flags, 1).number(filter.id(), 4);
+    if (after != null) {
+      out.text(after).number(wanted.sinceMs(), 8);
+    }
+    write(wanted.from(), out);
+  }
+
+  private static void write(Unfinished flight, FieldWriter out) {
+    int flags =
+        flight.qos()
+            | bit(flight.retain(), RETAIN)
+            | bit(flight.released(), RELEASED)
+            | bit(flight.source() instanceof OfPath, OF_A_PATH);
+    out.number(flight.packetId(), 2).number(flags, 1).number(flight.filterIds().size(), 2);
+    flight.filterIds().forEach(id -> out.number(id, 4));
+    switch (flight.source()) {
+      case OfPath it -> out.text(it.path());
+      case InQueue it ->
+          out.text(it.queue().topic()).number(it.queue().queue(), 4).number(it.offset(), 8);
+    }
+  }
+
+  private static void write(Map<QueueId, Long> offsets, FieldWriter out) {
+    Map<String, Map<Integer, Long>> byTopic = new TreeMap<>();
+    offsets.forEach((queue, offset) ->
+        byTopic.computeIfAbsent(queue.topic(), _ -> new TreeMap<>()).put(queue.queue(), offset));
+    out.number(byTopic.size(), 4);
+    byTopic.forEach((topic, queues) -> {
+      out.text(topic).number(queues.size(), 4);
+      queues.forEach((queue, offset) -> out.number(queue, 4).number(offset, 8));
+    });
+  }
+
+  private static int bit(boolean set, int bit) {
+    return set ? bit : 0;
+  }
+
+  /** What a row says. */
+  public static SessionRow of(Bytes value) {
+    FieldReader in = new FieldReader(value.toArray());
+    DeviceTable.SESSIONS.requireFormat(in.small(1), FORMAT);
+    return new SessionRow(
+        in.number(8),
+        in.number(4),
+        in.number(8),
+        in.text(),
+        list(in, SessionRow::wanted),
+        offsets(in),
+        offsets(in),
+        list(in, SessionRow::unfinished));
+  }
+
+  private static <T> List<T> list(FieldReader in, Function<FieldReader, T> one) {
+    List<T> all = new ArrayList<>();
+    for (int left = in.small(2); left > 0; left--) {
+      all.add(one.apply(in));
+    }
+    return all;
+  }
+
+  private static Wanted wanted(FieldReader in) {
+    String text = in.text();
+    int flags = in.small(1);
+    Filter filter =
+        new Filter(
+            text, flags & QOS, (flags & NO_LOCAL) != 0, (flags & AS_PUBLISHED) != 0, in.small(4));
+    String after = (flags & SCANNING) == 0 ? null : in.text();
+    long sinceMs = after == null ? 0 : in.number(8);
+    return new Wanted(filter, offsets(in), after, sinceMs);
+  }
+
+  private static Unfinished unfinished(FieldReader in) {
+    int packetId = in.small(2);
+    int flags = in.small(1);
+    List<Integer> ids = list(in, it -> it.small(4));
+    Source source =
+        (flags & OF_A_PATH) != 0
+            ? new OfPath(in.text())
+            : new InQueue(new QueueId(in.text(), in.small(4)), in.number(8));
+    return new Unfinished(
+        packetId, flags & QOS, (flags & RETAIN) != 0, (flags & RELEASED) != 0, ids, source);
+  }
+
+  private static Map<QueueId, Long> offsets(FieldReader in) {
+    Map<QueueId, Long> offsets = new HashMap<>();
+    for (int topics = in.small(4); topics > 0; topics--) {
+      String topic = in.text();
+      for (int queues = in.small(4); queues > 0; queues--) {
+        offsets.put(new QueueId(topic, in.small(4)), in.number(8));
+      }
+    }
+    return offsets;
+  }
+}

@@ -1,0 +1,54 @@
+package io.escrowmq.device.topics.rows;
+
+import io.escrowmq.device.topics.messages.Envelope;
+import io.escrowmq.device.topics.messages.FieldReader;
+import io.escrowmq.device.topics.messages.FieldWriter;
+import io.escrowmq.device.topics.messages.Publication;
+import io.escrowmq.spi.storage.Bytes;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+
+/**
+ * What is sent for a client that vanishes.
+ *
+ * @param from the client's address, for its rights
+ * @param delaySeconds how long after the connection's end
+ */
+public record WillRow(InetAddress from, long delaySeconds, Publication message) {
+
+  private static final int FORMAT = 1;
+
+  /** The value of its row. */
+  public Bytes value() {
+    byte[] payload = new byte[message.payload().remaining()];
+    message.payload().duplicate().get(payload);
+    FieldWriter out = new FieldWriter().number(FORMAT, 1).binary(from.getAddress());
+    out.number(delaySeconds, 4).text(message.path()).binary(payload);
+    return Bytes.wrap(
+        new Envelope(message.qos(), message.retain(), 0, message.extras()).write(out).toArray());
+  }
+
+  /** What a row says. */
+  public static WillRow of(Bytes value) {
+    FieldReader in = new FieldReader(value.toArray());
+    DeviceTable.WILLS.requireFormat(in.small(1), FORMAT);
+    InetAddress from = address(in.binary());
+    long delaySeconds = in.number(4);
+    String path = in.text();
+    ByteBuffer payload = ByteBuffer.wrap(in.binary());
+    Envelope rest = Envelope.read(in);
+    return new WillRow(
+        from,
+        delaySeconds,
+        new Publication(path, payload, rest.qos(), rest.retain(), rest.extras()));
+  }
+
+  private static InetAddress address(byte[] bytes) {
+    try {
+      return InetAddress.getByAddress(bytes);
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("a will has an address of " + bytes.length + " bytes", e);
+    }
+  }
+}

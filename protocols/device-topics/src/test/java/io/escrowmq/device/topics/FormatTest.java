@@ -1,0 +1,129 @@
+package io.escrowmq.device.topics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.device.topics.messages.Extras;
+import io.escrowmq.device.topics.messages.Filter;
+import io.escrowmq.device.topics.messages.Publication;
+import io.escrowmq.device.topics.messages.StoredForm;
+import io.escrowmq.device.topics.rows.ReaderRow;
+import io.escrowmq.device.topics.rows.SessionKey;
+import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.device.topics.rows.WillRow;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.QueueId;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The bytes that docs/formats/devices.md describes. Stores have them: they never change. */
+final class FormatTest {
+
+  private static final Extras EXTRAS =
+      new Extras(
+          60,
+          true,
+          "t",
+          "r",
+          Bytes.utf8("c"),
+          List.of(new Extras.Property("n", "1"), new Extras.Property("n", "2")));
+  private static final Publication MESSAGE =
+      new Publication("a/b", ByteBuffer.wrap(new byte[] {7}), 1, true, EXTRAS);
+  private static final String ENVELOPE =
+      "0000003c 000174 000172 000163 00000002 00016e 000131 00016e 000132";
+  private static final QueueId QUEUE = new QueueId("a", 2);
+
+  private static Bytes hex(String text) {
+    return Bytes.wrap(HexFormat.of().parseHex(text.replaceAll("\\s", "")));
+  }
+
+  @Test
+  void session() {
+    SessionRow row =
+        new SessionRow(
+            1,
+            3600,
+            5,
+            "h",
+            List.of(
+                new SessionRow.Wanted(
+                    new Filter("a/#", 2, true, true, 9), Map.of(QUEUE, 8L), "a/b", 4)),
+            Map.of(new QueueId("a", 0), 3L),
+            Map.of(QUEUE, 7L),
+            List.of(
+                new SessionRow.Unfinished(
+                    258, 2, false, true, List.of(), new SessionRow.InQueue(QUEUE, 6)),
+                new SessionRow.Unfinished(
+                    259, 1, true, false, List.of(9), new SessionRow.OfPath("a/b"))));
+    Bytes bytes =
+        hex(
+            """
+            01 0000000000000001 00000e10 0000000000000005 000168
+            0001 0003612f23 1e 00000009 0003612f62 0000000000000004 00000001 000161 00000001 00000002 0000000000000008
+            00000001 000161 00000001 00000000 0000000000000003
+            00000001 000161 00000001 00000002 0000000000000007
+            0002 0102 0a 0000 000161 00000002 0000000000000006
+                 0103 15 0001 00000009 0003612f62
+            """);
+
+    assertThat(row.value()).isEqualTo(bytes);
+    assertThat(SessionRow.of(bytes)).isEqualTo(row);
+  }
+
+  @Test
+  void keys() {
+    SessionKey key = new SessionKey("u", "c");
+    Bytes received = Bytes.wrap(key.below(-2).number(258, 2).toArray());
+
+    assertThat(key.bytes()).isEqualTo(hex("75 00 63"));
+    assertThat(received).isEqualTo(hex("75 00 63 00 fffffffffffffffe 0102"));
+    assertThat(SessionKey.of(received)).isEqualTo(key);
+    assertThat(Long.toHexString(key.mark())).isEqualTo("1bdd3f562c63fab3");
+    assertThat(new Filter("$share/g.h/a/+", 1, false, false, 0).group())
+        .isEqualTo("g%2Eh-fdc3fcf4838b");
+  }
+
+  @Test
+  void reader() {
+    ReaderRow row = new ReaderRow(QUEUE, 7);
+
+    assertThat(List.of(row.key(), row.value()))
+        .containsExactly(hex("000161 00000002"), hex("01 0000000000000007"));
+    assertThat(ReaderRow.of(row.key(), row.value())).isEqualTo(row);
+  }
+
+  @Test
+  void will() {
+    WillRow row = new WillRow(InetAddress.ofLiteral("10.0.0.7"), 30, MESSAGE);
+    Bytes bytes =
+        hex("01 00040a000007 0000001e 0003612f62 000107 01 fd 0000000000000000" + ENVELOPE);
+
+    assertThat(row.value()).isEqualTo(bytes);
+    assertThat(WillRow.of(bytes)).isEqualTo(row);
+  }
+
+  @Test
+  void message() {
+    SendRequest request = StoredForm.request(MESSAGE, 3, StoredFormTest.ADDRESS, 0);
+
+    Map<String, String> properties = MessageProperties.parse(request.propertiesText());
+    assertThat(properties)
+        .containsOnlyKeys("n", "TAGS", "EMQ_DEVICE")
+        .containsEntry("n", "2")
+        .containsEntry("TAGS", "b");
+    assertThat(Bytes.wrap(Base64.getDecoder().decode(properties.get("EMQ_DEVICE"))))
+        .isEqualTo(hex("01 fd 0000000000000003" + ENVELOPE));
+  }
+
+  @Test
+  void aNewerFormatIsRefused() {
+    assertThatThrownBy(() -> SessionRow.of(hex("02"))).hasMessageContaining("newer server");
+  }
+}

@@ -1,0 +1,100 @@
+package io.escrowmq.protocol.coap;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.device.topics.messages.Publication;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import org.eclipse.californium.core.coap.CoAP;
+import org.eclipse.californium.core.coap.MediaTypeRegistry;
+import org.eclipse.californium.core.coap.Response;
+
+/** What a client is told. Stateless. */
+final class Answers {
+
+  private static final int LONGEST_TEXT = 400;
+  private static final int RETRY_SECONDS = 2;
+
+  /** Of one option; and of all that describe a message, so that a datagram has room for a block. */
+  private static final int OPTION_BYTES = 255;
+
+  private static final int DESCRIPTION_BYTES = 400;
+
+  private Answers() {}
+
+  static Response text(CoAP.ResponseCode code, String text) {
+    Response response = new Response(code);
+    response.setPayload(text.substring(0, Math.min(text.length(), LONGEST_TEXT)));
+    if (code == CoAP.ResponseCode.SERVICE_UNAVAILABLE
+        || code == CoAP.ResponseCode.TOO_MANY_REQUESTS) {
+      response.getOptions().setMaxAge(RETRY_SECONDS);
+    }
+    return response;
+  }
+
+  static Response of(BrokerException refusal) {
+    return text(codeOf(refusal.code()), refusal.describe());
+  }
+
+  static CoAP.ResponseCode codeOf(ErrorCode code) {
+    return switch (code) {
+      case NO_PERMISSION -> CoAP.ResponseCode.FORBIDDEN;
+      case TOPIC_NOT_FOUND, GROUP_NOT_FOUND, MESSAGE_NOT_FOUND -> CoAP.ResponseCode.NOT_FOUND;
+      case ILLEGAL_OPERATION -> CoAP.ResponseCode.CONFLICT;
+      case THROTTLED, OVERLOADED -> CoAP.ResponseCode.TOO_MANY_REQUESTS;
+      case STORE_FULL, STORE_UNAVAILABLE, NOT_SERVING -> CoAP.ResponseCode.SERVICE_UNAVAILABLE;
+      case INTERNAL -> CoAP.ResponseCode.INTERNAL_SERVER_ERROR;
+      default -> CoAP.ResponseCode.BAD_REQUEST;
+    };
+  }
+
+  static BrokerException invalid(String what, String remedy) {
+    return new BrokerException(ErrorCode.INVALID_PARAMETER, what, remedy);
+  }
+
+  static boolean fits(Publication message) {
+    return message.payload().remaining() <= CoapSettings.MOST_BODY_BYTES;
+  }
+
+  /** A message's payload and type. */
+  static Response of(CoAP.ResponseCode code, Publication message) {
+    if (!fits(message)) {
+      return text(
+          CoAP.ResponseCode.NOT_IMPLEMENTED,
+          "the message has %s bytes, and CoAP carries %s here. Read it with another protocol."
+              .formatted(message.payload().remaining(), CoapSettings.MOST_BODY_BYTES));
+    }
+    byte[] payload = new byte[message.payload().remaining()];
+    message.payload().duplicate().get(payload);
+    Response response = new Response(code);
+    response.setPayload(payload);
+    String type = message.extras().contentType();
+    int format = type == null ? MediaTypeRegistry.UNDEFINED : MediaTypeRegistry.parse(type);
+    if (format != MediaTypeRegistry.UNDEFINED) {
+      response.getOptions().setContentFormat(format);
+    }
+    return response;
+  }
+
+  /** Adds a message's path and properties; {@code cut=1} says that some had no room. */
+  static void describe(Publication message, Response response) {
+    List<String> all = new ArrayList<>(List.of("path=" + message.path()));
+    message
+        .extras()
+        .properties()
+        .forEach(it -> all.add(Query.PROPERTY + it.name() + "=" + it.value()));
+    int room = DESCRIPTION_BYTES;
+    for (String one : all) {
+      int bytes = one.getBytes(UTF_8).length;
+      if (bytes <= Math.min(room, OPTION_BYTES)) {
+        response.getOptions().addLocationQuery(one);
+        room -= bytes + 2;
+      }
+    }
+    if (response.getOptions().getLocationQuery().size() < all.size()) {
+      response.getOptions().addLocationQuery("cut=1");
+    }
+  }
+}

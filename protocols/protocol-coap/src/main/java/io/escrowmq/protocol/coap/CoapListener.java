@@ -1,0 +1,145 @@
+package io.escrowmq.protocol.coap;
+
+import io.escrowmq.device.topics.DeviceTopics;
+import io.escrowmq.protocol.net.Counters;
+import io.escrowmq.protocol.net.OpenRequests;
+import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.spi.protocol.AdvertisedAddress;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.californium.core.network.CoapEndpoint;
+import org.eclipse.californium.elements.config.Configuration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port of this protocol. Thread-safe. */
+final class CoapListener implements ProtocolServer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CoapListener.class);
+  private static final long LOOK_SECONDS = 10;
+
+  /**
+   * For messages that are being stored; who waits for a message is answered when the broker ends.
+   */
+  private static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
+
+  private final ScheduledThreadPoolExecutor threads;
+  private final CoapNode node;
+  private final CoapRoutes routes;
+  private final CoapEndpoint endpoint;
+
+  private CoapListener(CoapSettings settings, ProtocolContext context) {
+    this.threads =
+        new ScheduledThreadPoolExecutor(2, Thread.ofPlatform().name("coap-", 0).daemon().factory());
+    threads.setRemoveOnCancelPolicy(true);
+    // What is answered after the end has nobody to go to.
+    threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    ThreadFactory tasks = Thread.ofVirtual().name("coap-request-", 0).factory();
+    BrokerServices services = context.devices().here().orElseThrow().broker();
+    this.node =
+        new CoapNode(
+            services,
+            new DeviceTopics(CoapProtocolProvider.ID, context.devices(), context.time(), 0),
+            context.time(),
+            task -> tasks.newThread(task).start(),
+            new PeerFaults(LOG::info, this::atPeriodEnd),
+            new OpenRequests(),
+            new Counters<>(CoapNode.Event.class));
+    Configuration configuration = Endpoints.configuration(settings);
+    this.routes = new CoapRoutes(node, configuration, settings.observations());
+    this.endpoint = Endpoints.of(settings, configuration, services.authority());
+    endpoint.setExecutors(threads, threads);
+    endpoint.setMessageDeliverer(routes);
+    endpoint.addInterceptor(
+        new Transfers(
+            context.time(), () -> node.counters().count(CoapNode.Event.TRANSFERS_DROPPED)));
+  }
+
+  private void atPeriodEnd(Runnable summary) {
+    var _ = threads.schedule(summary, PeerFaults.PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  static CoapListener start(CoapSettings settings, ProtocolContext context) {
+    CoapListener listener = new CoapListener(settings, context);
+    try {
+      listener.listen(settings, context);
+      return listener;
+    } catch (RuntimeException e) {
+      listener.close();
+      throw e;
+    }
+  }
+
+  private void listen(CoapSettings settings, ProtocolContext context) {
+    node.topics().start();
+    try {
+      endpoint.start();
+    } catch (IOException e) {
+      throw new BrokerException(
+          ErrorCode.ADDRESS_IN_USE,
+          "cannot listen on %s:%s (coap): %s"
+              .formatted(settings.bindAddress(), settings.port(), e.getMessage()),
+          "Stop what uses the port, or choose another with "
+              + CoapSettings.PREFIX
+              + ".port (0 picks a free one)",
+          e);
+    }
+    InetSocketAddress bound = endpoint.getAddress();
+    context
+        .advertise()
+        .accept(AdvertisedAddress.ofListener(settings.advertisedAddress(), bound.getPort()));
+    var _ =
+        threads.scheduleWithFixedDelay(routes::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+    LOG.info("CoAP listens on {}{}", bound, settings.dtls() ? ", with DTLS" : "");
+  }
+
+  @Override
+  public Map<String, InetSocketAddress> endpoints() {
+    return endpoint.isStarted() ? Map.of(CoapProtocolProvider.ID, endpoint.getAddress()) : Map.of();
+  }
+
+  @Override
+  public Map<String, Long> statistics() {
+    Map<String, Long> ofTopics = new HashMap<>();
+    node.topics().addTo(ofTopics);
+    Map<String, Long> statistics = new LinkedHashMap<>();
+    statistics.put("observations", (long) routes.observations());
+    statistics.put("messages-stored-total", ofTopics.getOrDefault("messages-stored-total", 0L));
+    node.counters().addTo(statistics);
+    return statistics;
+  }
+
+  @Override
+  public void drain(Duration atMost) {
+    node.requests().close();
+    routes.endObservations();
+    try {
+      boolean _ = node.requests().awaitNone(Collections.min(List.of(atMost, LAST_ANSWERS)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    node.requests().close();
+    node.topics().close();
+    endpoint.destroy();
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,63 @@
+package io.escrowmq.protocol.coap;
+
+import io.escrowmq.device.topics.DeviceTopics;
+import io.escrowmq.device.topics.Peer;
+import io.escrowmq.device.topics.Refusals;
+import io.escrowmq.protocol.net.Counters;
+import io.escrowmq.protocol.net.OpenRequests;
+import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.TimeSource;
+import java.net.InetSocketAddress;
+import java.util.concurrent.Executor;
+import org.eclipse.californium.core.coap.CoAP;
+import org.eclipse.californium.core.coap.Request;
+import org.eclipse.californium.core.coap.Response;
+
+/**
+ * What all requests of a listener share.
+ *
+ * @param services with all queues of the broker, for nobody yet
+ * @param blocking starts a virtual thread for each task
+ */
+record CoapNode(
+    BrokerServices services,
+    DeviceTopics topics,
+    TimeSource time,
+    Executor blocking,
+    PeerFaults faults,
+    OpenRequests requests,
+    Counters<Event> counters) {
+
+  /** What is counted. */
+  enum Event {
+    REQUESTS,
+    REQUESTS_REFUSED,
+    TRANSFERS_DROPPED
+  }
+
+  /** Who makes a request. */
+  Peer peerOf(Request request, String clientId) {
+    InetSocketAddress from = request.getSourceContext().getPeerAddress();
+    return new Peer(
+        new Caller(UserKeys.userOf(request), from.getAddress(), _ -> {}), clientId, from);
+  }
+
+  /** The answer to a request that failed. */
+  Response refusal(Peer peer, Throwable failure) {
+    BrokerException refusal = Refusals.of(failure);
+    counters.count(Event.REQUESTS_REFUSED);
+    if (!topics.rights().isKnown(peer.caller())) {
+      return Answers.text(
+          CoAP.ResponseCode.UNAUTHORIZED,
+          "the user was deleted or disabled, or has another secret. Make a new handshake.");
+    }
+    if (refusal.code() == ErrorCode.NO_PERMISSION) {
+      faults.report(PeerFaults.Kind.ACCESS, peer.address(), refusal.describe());
+    }
+    return Answers.of(refusal);
+  }
+}

@@ -1,0 +1,70 @@
+package io.escrowmq.protocol.coap;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.ListenerRules;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolProvider;
+import io.escrowmq.spi.protocol.ProtocolServer;
+import io.escrowmq.spi.protocol.ProtocolSettings;
+import io.escrowmq.spi.storage.StorageOption;
+import java.util.List;
+import java.util.Map;
+
+/** Serves devices that speak CoAP. Settings are described at {@link CoapSettings}. Thread-safe. */
+public final class CoapProtocolProvider implements ProtocolProvider {
+
+  /** Name of the protocol, and the role of its listener. */
+  static final String ID = "coap";
+
+  /** For {@link java.util.ServiceLoader}. */
+  public CoapProtocolProvider() {}
+
+  @Override
+  public String id() {
+    return ID;
+  }
+
+  @Override
+  public boolean namesCallers() {
+    return true;
+  }
+
+  @Override
+  public boolean namesBrokersByAddress() {
+    return false;
+  }
+
+  @Override
+  public List<StorageOption> options() {
+    return CoapSettings.OPTIONS;
+  }
+
+  /** Its port is one of UDP: it is in nobody's way who wants that number of TCP. */
+  @Override
+  public List<String> ports() {
+    return List.of();
+  }
+
+  @Override
+  public ListenerRules listeners() {
+    return CoapSettings::at;
+  }
+
+  @Override
+  public boolean isProtected(Map<String, String> options) {
+    return Boolean.parseBoolean(options.get(CoapSettings.WITH_USERS));
+  }
+
+  @Override
+  public ProtocolServer start(ProtocolSettings settings, ProtocolContext context) {
+    if (context.devices().here().isEmpty()) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "CoAP is served by the first broker only, and this is another one",
+          "Set " + CoapSettings.PREFIX + ".enabled=false for this broker.");
+    }
+    return CoapListener.start(
+        CoapSettings.parse(settings, context.services().authority().enforced()), context);
+  }
+}

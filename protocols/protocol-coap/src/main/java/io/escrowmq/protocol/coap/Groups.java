@@ -1,0 +1,156 @@
+package io.escrowmq.protocol.coap;
+
+import io.escrowmq.device.topics.Peer;
+import io.escrowmq.device.topics.messages.Publication;
+import io.escrowmq.device.topics.messages.Published;
+import io.escrowmq.device.topics.messages.StoredForm;
+import io.escrowmq.protocol.net.OpenRequests;
+import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.PopAnswer;
+import io.escrowmq.spi.protocol.PopLease;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.PopServices;
+import io.escrowmq.spi.protocol.QueueStride;
+import io.escrowmq.spi.protocol.ServerPush;
+import io.escrowmq.spi.storage.Message;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.californium.core.coap.CoAP;
+import org.eclipse.californium.core.coap.Response;
+import org.eclipse.californium.core.network.Exchange;
+
+/**
+ * The routes below {@code /g} and {@code /r}: one message for a member of a group, and its end.
+ * Thread-safe.
+ */
+record Groups(CoapNode node) {
+
+  private static final String WAIT = "wait";
+  private static final String LEASE = "lease";
+  private static final int LONGEST_WAIT_SECONDS = 60;
+  private static final int USUAL_LEASE_SECONDS = 120;
+  private static final int LONGEST_LEASE_SECONDS = 12 * 60 * 60;
+
+  /** Expired messages that one request passes over; then it says that there is none. */
+  private static final int MOST_PASSED = 100;
+
+  /** The asking client, for as long as the server takes requests. */
+  private record Member(Peer peer, OpenRequests requests) implements ClientConnection {
+
+    @Override
+    public String id() {
+      return "coap-" + peer.address();
+    }
+
+    @Override
+    public InetSocketAddress remoteAddress() {
+      return peer.address();
+    }
+
+    @Override
+    public String clientDescription() {
+      return "CoAP";
+    }
+
+    @Override
+    public boolean isOpen() {
+      return !requests.isClosed();
+    }
+
+    @Override
+    public boolean push(ServerPush push) {
+      return false;
+    }
+  }
+
+  CompletionStage<Response> receive(Exchange exchange, Peer peer, List<String> levels) {
+    if (levels.size() != 2) {
+      throw Answers.invalid("the request names no group and topic", "POST to /g/GROUP/TOPIC.");
+    }
+    Query query = Query.of(exchange.getRequest().getOptions().getUriQuery(), List.of(WAIT, LEASE));
+    long waitMs = query.milliseconds(WAIT, 0, 0, LONGEST_WAIT_SECONDS);
+    long leaseMs = query.milliseconds(LEASE, USUAL_LEASE_SECONDS, 1, LONGEST_LEASE_SECONDS);
+    String topic = DevicePaths.topicOf(Paths.of(levels.subList(1, 2)));
+    PopRequest request =
+        new PopRequest(
+            new Member(peer, node.requests()),
+            DevicePaths.name(levels.getFirst()),
+            topic,
+            PopRequest.ANY_QUEUE,
+            QueueStride.ALL,
+            1,
+            leaseMs,
+            waitMs,
+            false,
+            Optional.empty(),
+            false,
+            "");
+    if (waitMs > 0) {
+      // Else the client repeats its request while it waits.
+      exchange.sendAccept();
+    }
+    return CompletableFuture.supplyAsync(() -> next(peer, request), node.blocking());
+  }
+
+  private Response next(Peer peer, PopRequest request) {
+    PopServices popping = popping(peer);
+    for (int passed = 0; passed < MOST_PASSED; passed++) {
+      try (PopAnswer answer = popping.pop(request).toCompletableFuture().join()) {
+        if (answer.messages().isEmpty()) {
+          break;
+        }
+        Message stored = answer.messages().getFirst();
+        PopLease lease = answer.lease();
+        Delivery delivery =
+            new Delivery(
+                stored.queueId(), stored.queueOffset(), lease.popTimeMs(), lease.generation());
+        Published message = StoredForm.of(stored, DevicePaths.pathOf(stored).orElseThrow());
+        if (!message.isExpired(node.time().nowMs())) {
+          return hand(peer, message.publication(), new Receipt(request.consumerGroup(), delivery));
+        }
+        var _ =
+            popping.ack(request.consumerGroup(), List.of(delivery)).toCompletableFuture().join();
+      }
+    }
+    return new Response(CoAP.ResponseCode.CHANGED);
+  }
+
+  /** What the client does not get comes to the group again when its lease is over. */
+  private Response hand(Peer peer, Publication message, Receipt receipt) {
+    node.topics().rights().requireToSubscribe(peer.caller(), message.path());
+    Response response = Answers.of(CoAP.ResponseCode.CREATED, message);
+    if (response.isSuccess()) {
+      response.getOptions().addLocationPath(CoapRoutes.RECEIPTS);
+      receipt.levels().forEach(response.getOptions()::addLocationPath);
+      Answers.describe(message, response);
+    }
+    return response;
+  }
+
+  CompletionStage<Response> acknowledge(Peer peer, List<String> levels) {
+    Receipt receipt = Receipt.of(levels);
+    return CompletableFuture.supplyAsync(
+            () -> popping(peer).ack(receipt.group(), List.of(receipt.delivery())), node.blocking())
+        .thenCompose(outcomes -> outcomes)
+        .thenApply(outcomes ->
+            switch (outcomes.getFirst()) {
+              case DONE -> new Response(CoAP.ResponseCode.DELETED);
+              case STALE ->
+                  Answers.text(
+                      CoAP.ResponseCode.CONFLICT,
+                      "The lease is over: the group gets the message again.");
+              case UNKNOWN ->
+                  Answers.text(
+                      CoAP.ResponseCode.NOT_FOUND, "The group was never given this message.");
+            });
+  }
+
+  private PopServices popping(Peer peer) {
+    return node.services().as(peer.caller()).consuming().popping();
+  }
+}

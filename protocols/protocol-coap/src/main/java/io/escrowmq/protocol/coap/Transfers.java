@@ -1,0 +1,64 @@
+package io.escrowmq.protocol.coap;
+
+import io.escrowmq.spi.storage.TimeSource;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import org.eclipse.californium.core.coap.BlockOption;
+import org.eclipse.californium.core.coap.Request;
+import org.eclipse.californium.core.network.interceptors.MessageInterceptorAdapter;
+
+/**
+ * Bounds the bodies that come block by block: each takes its whole length from its first block on.
+ * A first block beyond the bound is dropped, and its client repeats it. Thread-safe.
+ */
+final class Transfers extends MessageInterceptorAdapter {
+
+  private static final int MOST_OF_A_PEER = 16;
+  private static final int MOST = 1_000;
+
+  private final TimeSource time;
+  private final Runnable dropped;
+
+  /** When each was heard of last, oldest first. */
+  private final SequencedMap<Transfer, Long> open = new LinkedHashMap<>();
+
+  private record Transfer(InetSocketAddress peer, String uri) {}
+
+  Transfers(TimeSource time, Runnable dropped) {
+    this.time = time;
+    this.dropped = dropped;
+  }
+
+  @Override
+  public void receiveRequest(Request request) {
+    BlockOption block = request.getOptions().getBlock1();
+    if (block != null && !admits(request, block)) {
+      dropped.run();
+      request.cancel();
+    }
+  }
+
+  private synchronized boolean admits(Request request, BlockOption block) {
+    long now = time.nanos();
+    while (!open.isEmpty() && now - open.firstEntry().getValue() > Endpoints.TRANSFER.toNanos()) {
+      open.pollFirstEntry();
+    }
+    InetSocketAddress peer = request.getSourceContext().getPeerAddress();
+    Transfer transfer = new Transfer(peer, request.getCode() + request.getOptions().getUriString());
+    boolean known = open.remove(transfer) != null;
+    if (!block.isM() || (!known && block.getNum() > 0)) {
+      return true;
+    }
+    boolean fits = known || hasRoom(peer);
+    if (fits) {
+      open.put(transfer, now);
+    }
+    return fits;
+  }
+
+  private boolean hasRoom(InetSocketAddress peer) {
+    return open.size() < MOST
+        && open.keySet().stream().filter(it -> it.peer().equals(peer)).count() < MOST_OF_A_PEER;
+  }
+}

@@ -1,0 +1,83 @@
+package io.escrowmq.protocol.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.device.topics.DeviceRandomness;
+import io.escrowmq.device.topics.DeviceTopics;
+import io.escrowmq.device.topics.Hello;
+import io.escrowmq.device.topics.Peer;
+import io.escrowmq.protocol.mqtt.wire.Packet;
+import io.escrowmq.protocol.mqtt.wire.Reason;
+import io.escrowmq.protocol.mqtt.wire.Version;
+import io.escrowmq.protocol.mqtt.wire.Violation;
+import io.escrowmq.spi.protocol.http.LoginPace;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Principal;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/**
+ * Finds out who a client is, and what it can have. Never blocks. Thread-safe.
+ *
+ * @param mostExpirySeconds for how long a session can outlive its connection
+ */
+record Admission(
+    Authority authority, LoginPace pace, DeviceRandomness random, long mostExpirySeconds) {
+
+  private static final int ASSIGNED_BYTES = 10;
+
+  /**
+   * How its session begins.
+   *
+   * @throws Violation if it is refused
+   */
+  Hello admit(Packet.Connect connect, InetSocketAddress from) {
+    Caller caller = new Caller(user(connect, from.getAddress()), from.getAddress(), _ -> {});
+    return new Hello(
+        new Peer(caller, clientId(connect), from),
+        connect.cleanStart(),
+        Math.min(connect.terms().expirySeconds(), mostExpirySeconds),
+        Math.min(connect.terms().window(), DeviceTopics.MOST_UNACKNOWLEDGED),
+        connect.will());
+  }
+
+  private Optional<Principal> user(Packet.Connect connect, InetAddress from) {
+    if (!authority.enforced()) {
+      return Optional.empty();
+    }
+    String name = connect.user();
+    if (name.isEmpty()) {
+      throw new Violation(
+          Reason.NOT_AUTHORIZED, "this server asks who connects: send a user name and a password");
+    }
+    if (pace.pause(from, name).isPositive()) {
+      throw new Violation(
+          Reason.CONNECTION_RATE_EXCEEDED,
+          "too many log-ins of this user were refused; try again in some seconds");
+    }
+    Optional<Principal> user = authority.principal(name).filter(it -> it.knows(connect.password()));
+    if (user.isEmpty()) {
+      pace.refused(from, name);
+      throw new Violation(
+          Reason.BAD_LOGIN, "there is no such user, or the password is another one");
+    }
+    pace.accepted(from, name);
+    return user;
+  }
+
+  private String clientId(Packet.Connect connect) {
+    String id = connect.clientId();
+    if (id.getBytes(UTF_8).length > Peer.MOST_ID_BYTES) {
+      throw new Violation(
+          Reason.CLIENT_ID_INVALID, "a client id has at most " + Peer.MOST_ID_BYTES + " bytes");
+    }
+    if (id.isEmpty() && connect.version() == Version.V3_1_1 && !connect.cleanStart()) {
+      throw new Violation(
+          Reason.CLIENT_ID_INVALID, "a session that outlives its connection needs a client id");
+    }
+    return id.isEmpty() ? "emq" + HexFormat.of().formatHex(random.bytes(ASSIGNED_BYTES)) : id;
+  }
+}

@@ -1,0 +1,75 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.protocol.mqtt.wire.PacketDecoder;
+import io.escrowmq.protocol.mqtt.wire.Reason;
+import io.escrowmq.protocol.mqtt.wire.Violation;
+import io.escrowmq.protocol.net.FrameMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the bytes that have come and are no packet yet, wherever they are: in a record of TLS, a
+ * frame of a WebSocket, or the decoder.
+ */
+final class Intake extends ChannelInboundHandlerAdapter {
+
+  /** A CONNECT, and the handshakes before it. */
+  private static final int MOST_OF_A_STRANGER = 2 * PacketDecoder.MOST_CONNECT_BYTES;
+
+  private final MqttNode node;
+  private final FrameMemory.Part memory;
+  private final Client client;
+  private final PacketDecoder decoder;
+  private final Connection connection;
+  private FrameMemory.@Nullable Share share;
+  private long unfinished;
+
+  Intake(
+      MqttNode node,
+      FrameMemory.Part memory,
+      Client client,
+      PacketDecoder decoder,
+      Connection connection) {
+    this.node = node;
+    this.memory = memory;
+    this.client = client;
+    this.decoder = decoder;
+    this.connection = connection;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) {
+    client.heardNanos = node.time().nanos();
+    long packets = decoder.packets();
+    unfinished += ((ByteBuf) bytes).readableBytes();
+    context.fireChannelRead(bytes);
+    if (share == null) {
+      share = memory.share(client.address.getAddress(), client::isKnown);
+    }
+    if (decoder.packets() != packets) {
+      unfinished = decoder.unfinishedBytes();
+      share.keep(unfinished);
+    }
+    if (!client.isKnown() && unfinished > MOST_OF_A_STRANGER) {
+      connection.violated(
+          new Violation(Reason.PACKET_TOO_LARGE, unfinished + " bytes have come, and no CONNECT"));
+    } else if (context.channel().isActive() && !share.hold(unfinished)) {
+      connection.violated(
+          new Violation(
+              Reason.BUSY,
+              "there is no memory for a long packet now ("
+                  + MqttSettings.PREFIX
+                  + ".max-unfinished-size)"));
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    if (share != null) {
+      share.free();
+    }
+    context.fireChannelInactive();
+  }
+}

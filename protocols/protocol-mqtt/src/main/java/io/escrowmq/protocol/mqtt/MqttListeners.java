@@ -1,0 +1,33 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.protocol.net.LaterListeners;
+import io.escrowmq.spi.protocol.ListenerPlace;
+import io.escrowmq.spi.protocol.ListenerRules;
+import io.escrowmq.spi.protocol.ServerPlan;
+import java.util.Map;
+import java.util.Optional;
+
+/** As {@link LaterListeners}, but only the first broker has one: it has all sessions. */
+final class MqttListeners implements ListenerRules {
+
+  private static final LaterListeners LATER = new LaterListeners(MqttProtocolProvider.ID);
+
+  @Override
+  public Map<String, String> options(ListenerPlace place, ServerPlan plan) {
+    Map<String, String> options = LATER.options(place, plan);
+    options.putIfAbsent(MqttSettings.ALLOWED_HOSTS.key(), String.join(",", plan.hostNames()));
+    if (place.broker() > 0) {
+      options.put(ENABLED, "false");
+    }
+    return options;
+  }
+
+  @Override
+  public Optional<String> notice(ServerPlan plan) {
+    return LATER.lacksPort(plan)
+        ? Optional.of(
+            "MQTT is off: this server is several brokers to its clients; set escrowmq.mqtt.port to"
+                + " serve devices too")
+        : Optional.empty();
+  }
+}

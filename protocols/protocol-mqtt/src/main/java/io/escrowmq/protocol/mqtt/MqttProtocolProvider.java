@@ -1,0 +1,76 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePlace;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.ListenerRules;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolProvider;
+import io.escrowmq.spi.protocol.ProtocolServer;
+import io.escrowmq.spi.protocol.ProtocolSettings;
+import io.escrowmq.spi.storage.StorageOption;
+import java.util.List;
+import java.util.Map;
+
+/** Serves devices that speak MQTT. Settings are described at {@link MqttSettings}. Thread-safe. */
+public final class MqttProtocolProvider implements ProtocolProvider {
+
+  /** Name of the protocol, and the role of its listener. */
+  static final String ID = "mqtt";
+
+  /** The same for all listeners of the process. */
+  private final FrameMemory packets = new FrameMemory();
+
+  /** For {@link java.util.ServiceLoader}. */
+  public MqttProtocolProvider() {}
+
+  @Override
+  public String id() {
+    return ID;
+  }
+
+  @Override
+  public boolean namesCallers() {
+    return true;
+  }
+
+  @Override
+  public boolean namesBrokersByAddress() {
+    return false;
+  }
+
+  @Override
+  public List<StorageOption> options() {
+    return MqttSettings.OPTIONS;
+  }
+
+  @Override
+  public ListenerRules listeners() {
+    return new MqttListeners();
+  }
+
+  @Override
+  public boolean isProtected(Map<String, String> options) {
+    return MqttSettings.isEncrypted(options);
+  }
+
+  @Override
+  public ProtocolServer start(ProtocolSettings settings, ProtocolContext context) {
+    MqttSettings own = MqttSettings.parse(settings);
+    DevicePlace place = context.devices();
+    if (place.here().isPresent()) {
+      return MqttServer.start(own, context, packets);
+    }
+    return RelayServer.start(
+        own,
+        context,
+        place
+            .cluster()
+            .orElseThrow(() ->
+                new BrokerException(
+                    ErrorCode.INVALID_PARAMETER,
+                    "MQTT is served by the first broker only, and this is another one",
+                    "Set " + MqttSettings.PREFIX + ".enabled=false for this broker.")));
+  }
+}

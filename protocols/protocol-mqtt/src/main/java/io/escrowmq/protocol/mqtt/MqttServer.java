@@ -1,0 +1,194 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.device.topics.DeviceRandomness;
+import io.escrowmq.device.topics.DeviceTopics;
+import io.escrowmq.protocol.mqtt.relay.RelayGate;
+import io.escrowmq.protocol.mqtt.relay.RelayProof;
+import io.escrowmq.protocol.mqtt.wire.PacketDecoder;
+import io.escrowmq.protocol.mqtt.wire.Reason;
+import io.escrowmq.protocol.net.Certificates;
+import io.escrowmq.protocol.net.Counters;
+import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.OpenRequests;
+import io.escrowmq.protocol.net.TlsDetector;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePlace;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolServer;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
+import io.escrowmq.spi.protocol.http.KnownHosts;
+import io.escrowmq.spi.protocol.http.LoginPace;
+import io.escrowmq.spi.protocol.http.PageRules;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelPipeline;
+import io.netty.util.AttributeKey;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The listener at the broker of devices, and its sessions. Thread-safe. */
+final class MqttServer implements ProtocolServer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
+  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration CLUSTER_LOOK = Duration.ofSeconds(20);
+  private static final AttributeKey<Connection> CONNECTION =
+      AttributeKey.valueOf(Connection.class, "connection");
+
+  private final Listener listener;
+  private final MqttNode node;
+  private final FrameMemory.Part packets;
+  private final @Nullable Certificates certificates;
+  private final PageRules pages;
+  private final Optional<byte[]> relayKey;
+  private final DeviceRandomness random = new DeviceRandomness();
+
+  private MqttServer(MqttSettings settings, ProtocolContext context, FrameMemory memory) {
+    DevicePlace place = context.devices();
+    Authority authority = context.services().authority();
+    this.certificates =
+        settings.certificate().map(files -> new Certificates(files, it -> it)).orElse(null);
+    this.relayKey = place.cluster().map(MqttServer::keyOf);
+    this.packets = memory.part(settings.limits().unfinishedBytes());
+    this.pages =
+        new PageRules(
+            KnownHosts.of(
+                settings.advertisedAddress(),
+                List.of(settings.bindAddress()),
+                settings.allowedHosts(),
+                Set::of),
+            authority.enforced());
+    this.listener = new Listener(settings, relayKey.isPresent());
+    DeviceTopics topics =
+        new DeviceTopics(
+            MqttProtocolProvider.ID, place, context.time(), settings.limits().sessionsPerUser());
+    this.node =
+        new MqttNode(
+            settings,
+            context.time(),
+            topics,
+            new Admission(
+                authority, new LoginPace(context.time()), random, topics.mostExpirySeconds()),
+            listener.faults,
+            new OpenRequests(),
+            new AtomicLong(),
+            new Counters<>(MqttNode.Event.class));
+  }
+
+  private static byte[] keyOf(DeviceCluster cluster) {
+    return cluster
+        .key(RelayProof.PURPOSE)
+        .orElseThrow(() ->
+            new BrokerException(
+                ErrorCode.NOT_SERVING,
+                "the key by which the servers of the cluster know each other cannot be read yet",
+                "The shard is opened again in a moment."));
+  }
+
+  static MqttServer start(MqttSettings settings, ProtocolContext context, FrameMemory memory) {
+    MqttServer server = new MqttServer(settings, context, memory);
+    try {
+      server.listen(context);
+      return server;
+    } catch (RuntimeException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  private void listen(ProtocolContext context) {
+    listener.bind(context, this::serve);
+    listener.threads.every(LOOK, this::look);
+    if (relayKey.isPresent()) {
+      listener.threads.everyBlocking(CLUSTER_LOOK, node.topics()::watchCluster);
+    }
+    node.topics().start();
+    Certificates shown = certificates;
+    if (shown != null) {
+      node.settings()
+          .certificate()
+          .ifPresent(
+              files -> listener.threads.everyBlocking(files.reloadInterval(), shown::refresh));
+    }
+    String tls =
+        shown == null ? "" : node.settings().plain() ? ", with and without TLS" : ", with TLS";
+    listener.accept(tls + (relayKey.isPresent() ? ", for the servers of the cluster" : ""));
+  }
+
+  private void serve(Channel channel) {
+    MqttSettings settings = node.settings();
+    Client client = new Client((InetSocketAddress) channel.remoteAddress(), node.time().nanos());
+    PacketDecoder decoder = new PacketDecoder(settings.limits().packetBytes());
+    Connection connection = new Connection(node, channel, client);
+    channel.attr(CONNECTION).set(connection);
+    ChannelPipeline pipeline = channel.pipeline();
+    relayKey.ifPresent(
+        key -> pipeline.addLast(new RelayGate(key, random, node.faults(), client::relayedFrom)));
+    pipeline.addLast(
+        new Intake(node, packets, client, decoder, connection),
+        new TlsDetector(
+            certificates == null ? null : certificates::current,
+            !settings.plain(),
+            node.faults(),
+            MqttSettings.PREFIX),
+        new WebSocketDetector(pages, node),
+        decoder,
+        connection);
+  }
+
+  private void look() {
+    long now = node.time().nanos();
+    for (Channel channel : listener.connections) {
+      channel.attr(CONNECTION).get().look(now);
+    }
+  }
+
+  @Override
+  public Map<String, InetSocketAddress> endpoints() {
+    return listener.endpoints();
+  }
+
+  @Override
+  public Map<String, Long> statistics() {
+    Map<String, Long> statistics = listener.statistics();
+    statistics.put("unfinished-bytes", packets.heldBytes());
+    statistics.put("unsent-bytes", node.unsent().get());
+    node.counters().addTo(statistics);
+    node.topics().addTo(statistics);
+    return statistics;
+  }
+
+  @Override
+  public void drain(Duration atMost) {
+    listener.stopAccepting();
+    node.requests().close();
+    try {
+      if (!node.requests().awaitNone(atMost)) {
+        LOG.warn("Messages were still unanswered after {} ms of draining", atMost.toMillis());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Sessions first: a client that the server sends away has not vanished. */
+  @Override
+  public void close() {
+    listener.stopAccepting();
+    node.requests().close();
+    node.topics().close();
+    for (Channel channel : listener.connections) {
+      channel.attr(CONNECTION).get().endSoon(Reason.SHUTTING_DOWN, "the server is shutting down");
+    }
+    listener.close();
+  }
+}

@@ -1,0 +1,144 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.device.topics.Attachment;
+import io.escrowmq.device.topics.Refusals;
+import io.escrowmq.device.topics.messages.Publication;
+import io.escrowmq.protocol.mqtt.wire.Packet;
+import io.escrowmq.protocol.mqtt.wire.PacketWriter;
+import io.escrowmq.protocol.mqtt.wire.Reason;
+import io.escrowmq.protocol.mqtt.wire.Version;
+import io.escrowmq.protocol.mqtt.wire.Violation;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DevicePaths;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * One client's messages on their way into the store. They are answered in their order, and never
+ * with a yes before they are stored. On the event loop.
+ */
+final class Publishing {
+
+  /** Most that are not answered; then nothing more is read. */
+  static final int WINDOW = 100;
+
+  /** Highest topic alias. */
+  static final int ALIASES = 32;
+
+  private static final byte[] NO_ANSWER = {};
+
+  private final MqttNode node;
+  private final Connection connection;
+  private final Outlet outlet;
+  private final Attachment session;
+  private final Deque<CompletableFuture<byte[]>> unanswered = new ArrayDeque<>(0);
+  private final Map<Integer, String> aliases = new HashMap<>(0);
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+
+  Publishing(MqttNode node, Connection connection, Outlet outlet, Attachment session) {
+    this.node = node;
+    this.connection = connection;
+    this.outlet = outlet;
+    this.session = session;
+  }
+
+  /**
+   * Not behind one that has failed: the client sends that again, and the order would be another.
+   */
+  boolean hasRoom() {
+    return unanswered.size() < WINDOW
+        && !node.requests().isClosed()
+        && (unanswered.isEmpty() || !unanswered.getLast().isCompletedExceptionally());
+  }
+
+  void publish(Packet.Publish packet) {
+    Publication message = named(packet);
+    int id = packet.packetId();
+    await(
+        session
+            .publish(message, id)
+            .thenApply(_ -> message.qos() == 0 ? NO_ANSWER : PacketWriter.stored(message.qos(), id))
+            .exceptionallyCompose(
+                failure -> refused(message.path(), message.qos(), id, Refusals.of(failure))));
+  }
+
+  private Publication named(Packet.Publish packet) {
+    Publication message = packet.message();
+    if (packet.alias() == 0) {
+      return message;
+    }
+    if (packet.alias() > ALIASES) {
+      throw new Violation(Reason.ALIAS_INVALID, "the highest topic alias is " + ALIASES);
+    }
+    String path = message.path();
+    if (!path.isEmpty()) {
+      // What is cut here is too long for a path anyway.
+      aliases.put(
+          packet.alias(), path.substring(0, Math.min(path.length(), DevicePaths.MOST_BYTES + 1)));
+      return message;
+    }
+    String known = aliases.get(packet.alias());
+    if (known == null) {
+      throw Violation.protocol("the topic alias " + packet.alias() + " stands for nothing yet");
+    }
+    return new Publication(
+        known, message.payload(), message.qos(), message.retain(), message.extras());
+  }
+
+  /**
+   * A no is the last word about a message, so only what can never be stored gets one. For all else
+   * the connection ends, and the client sends it again. On any thread.
+   */
+  private CompletionStage<byte[]> refused(String path, int qos, int id, BrokerException refusal) {
+    node.counters().count(MqttNode.Event.MESSAGES_REFUSED);
+    if (!Refusals.isFinal(refusal)) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    Reason reason = Reasons.ofMessage(refusal, path);
+    PacketWriter writer = outlet.writer();
+    if (qos == 0 || writer.version() == Version.V3_1_1) {
+      return CompletableFuture.failedFuture(new Violation(reason, refusal.describe()));
+    }
+    connection.report(refusal);
+    byte[] answer = writer.notStored(qos, id, reason, refusal.describe());
+    // The client takes the id for free now, also if an earlier copy of the message was stored.
+    return qos == 2
+        ? session.release(id).thenApply(_ -> answer)
+        : CompletableFuture.completedFuture(answer);
+  }
+
+  void release(int packetId) {
+    await(session.release(packetId).thenApply(_ -> PacketWriter.released(packetId)));
+  }
+
+  private void await(CompletionStage<byte[]> answer) {
+    CompletableFuture<byte[]> future = answer.toCompletableFuture();
+    unanswered.add(future);
+    node.requests().began();
+    var _ =
+        future.whenComplete((_, _) -> {
+          if (!scheduled.getAndSet(true)) {
+            connection.soon(this::answer);
+          }
+          node.requests().ended();
+        });
+  }
+
+  private void answer() {
+    scheduled.set(false);
+    while (!unanswered.isEmpty() && unanswered.getFirst().isDone()) {
+      CompletableFuture<byte[]> next = unanswered.removeFirst();
+      if (next.isCompletedExceptionally()) {
+        connection.failed(next.exceptionNow());
+      } else if (next.resultNow().length > 0) {
+        outlet.answer(next.resultNow());
+      }
+    }
+    connection.advance();
+  }
+}

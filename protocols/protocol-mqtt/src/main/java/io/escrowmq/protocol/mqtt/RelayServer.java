@@ -1,0 +1,49 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.protocol.mqtt.relay.Relay;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolServer;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+
+/** The listener of a cluster's server: it passes every connection on. Thread-safe. */
+record RelayServer(Listener listener) implements ProtocolServer {
+
+  private static final Duration FOLLOW = Duration.ofSeconds(1);
+
+  static RelayServer start(MqttSettings settings, ProtocolContext context, DeviceCluster cluster) {
+    Listener listener = new Listener(settings, false);
+    try {
+      Relay relay = new Relay(MqttProtocolProvider.ID, cluster, listener.threads.blocking());
+      listener.bind(context, relay::pass);
+      listener.threads.everyBlocking(FOLLOW, relay::follow);
+      listener.accept(", and passes connections on to the first broker");
+      return new RelayServer(listener);
+    } catch (RuntimeException e) {
+      listener.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public Map<String, InetSocketAddress> endpoints() {
+    return listener.endpoints();
+  }
+
+  @Override
+  public Map<String, Long> statistics() {
+    return listener.statistics();
+  }
+
+  @Override
+  public void drain(Duration atMost) {
+    listener.stopAccepting();
+  }
+
+  @Override
+  public void close() {
+    listener.close();
+  }
+}

@@ -1,0 +1,40 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.spi.protocol.http.PageRules;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import java.util.List;
+
+/** No packet that a client may send first begins with the G of {@code GET}. */
+final class WebSocketDetector extends ByteToMessageDecoder {
+
+  private static final int LONGEST_HEAD = 16 * 1024;
+
+  private final PageRules pages;
+  private final MqttNode node;
+
+  WebSocketDetector(PageRules pages, MqttNode node) {
+    this.pages = pages;
+    this.node = node;
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    ChannelPipeline pipeline = context.pipeline();
+    if (in.getByte(in.readerIndex()) == 'G') {
+      HttpDecoderConfig limits =
+          new HttpDecoderConfig()
+              .setMaxInitialLineLength(LONGEST_HEAD)
+              .setMaxHeaderSize(LONGEST_HEAD);
+      pipeline.addAfter(context.name(), "http", new HttpServerCodec(limits));
+      pipeline.addAfter("http", "request", new HttpObjectAggregator(0));
+      pipeline.addAfter("request", "socket", new WebSocketBytes(pages, node));
+    }
+    pipeline.remove(this);
+  }
+}

@@ -1,0 +1,79 @@
+package io.escrowmq.protocol.mqtt.relay;
+
+import io.escrowmq.device.topics.messages.FieldWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * How a server says whose connection it passes on ({@code docs/formats/devices.md}): the broker of
+ * devices sends a number that it never sent before, and gets the client's address with a code of
+ * both, under a key that only servers of this cluster have. Stateless.
+ */
+public final class RelayProof {
+
+  /** What the key is for. */
+  public static final String PURPOSE = "mqtt-relay";
+
+  static final int CHALLENGE_BYTES = 16;
+
+  private static final int FORMAT = 1;
+  private static final int ADDRESS_BYTES = 16;
+  private static final int CLAIM_BYTES = 1 + 1 + ADDRESS_BYTES + 2;
+  private static final int CODE_BYTES = 32;
+  static final int BYTES = CLAIM_BYTES + CODE_BYTES;
+  private static final String ALGORITHM = "HmacSHA256";
+
+  private RelayProof() {}
+
+  static byte[] of(byte[] key, byte[] challenge, InetSocketAddress client) {
+    byte[] address = client.getAddress().getAddress();
+    byte[] claim =
+        new FieldWriter()
+            .number(FORMAT, 1)
+            .number(address.length, 1)
+            .raw(Arrays.copyOf(address, ADDRESS_BYTES))
+            .number(client.getPort(), 2)
+            .toArray();
+    return new FieldWriter().raw(claim).raw(code(key, challenge, claim)).toArray();
+  }
+
+  /** Whether a proof can begin so. */
+  static boolean begins(int firstByte) {
+    return firstByte == FORMAT;
+  }
+
+  /** The client; empty if no server of the cluster made this proof for this challenge. */
+  static Optional<InetSocketAddress> check(byte[] key, byte[] challenge, byte[] proof) {
+    byte[] code = code(key, challenge, Arrays.copyOf(proof, CLAIM_BYTES));
+    if (!MessageDigest.isEqual(code, Arrays.copyOfRange(proof, CLAIM_BYTES, BYTES))) {
+      return Optional.empty();
+    }
+    try {
+      InetAddress address = InetAddress.getByAddress(Arrays.copyOfRange(proof, 2, 2 + proof[1]));
+      return Optional.of(
+          new InetSocketAddress(address, ByteBuffer.wrap(proof).getChar(CLAIM_BYTES - 2)));
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException(
+          "a server has signed an address of " + proof[1] + " bytes", e);
+    }
+  }
+
+  private static byte[] code(byte[] key, byte[] challenge, byte[] claim) {
+    try {
+      Mac mac = Mac.getInstance(ALGORITHM);
+      mac.init(new SecretKeySpec(key, ALGORITHM));
+      mac.update(challenge);
+      return mac.doFinal(claim);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java runtime has " + ALGORITHM, e);
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package io.escrowmq.protocol.mqtt.wire;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.spi.protocol.DevicePaths;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+
+/** The bytes of one packet, field by field. Throws a {@link Violation} for what is none. */
+final class Fields {
+
+  private static final int LONGEST_VARIABLE = 4;
+
+  private final ByteBuf in;
+
+  Fields(ByteBuf in) {
+    this.in = in;
+  }
+
+  boolean hasMore() {
+    return in.isReadable();
+  }
+
+  private ByteBuf has(int bytes) {
+    if (in.readableBytes() < bytes) {
+      throw Violation.malformed("a packet ends within a field");
+    }
+    return in;
+  }
+
+  int oneByte() {
+    return has(1).readUnsignedByte();
+  }
+
+  int twoBytes() {
+    return has(2).readUnsignedShort();
+  }
+
+  long fourBytes() {
+    return has(4).readUnsignedInt();
+  }
+
+  int variable() {
+    int value = variable(in);
+    if (value < 0) {
+      throw Violation.malformed("a packet ends within a number");
+    }
+    return value;
+  }
+
+  /** A number of seven bits a byte; negative if its last byte has not come yet. */
+  static int variable(ByteBuf in) {
+    int value = 0;
+    for (int i = 0; i < LONGEST_VARIABLE; i++) {
+      if (!in.isReadable()) {
+        return -1;
+      }
+      int next = in.readUnsignedByte();
+      value |= (next & 0x7F) << (7 * i);
+      if (next == 0 && i > 0) {
+        throw Violation.malformed("a number has more bytes than it needs");
+      }
+      if (next < 0x80) {
+        return value;
+      }
+    }
+    throw Violation.malformed("a number has more than four bytes");
+  }
+
+  int packetId() {
+    int id = twoBytes();
+    if (id == 0) {
+      throw Violation.protocol("a packet has the id 0");
+    }
+    return id;
+  }
+
+  byte[] binary() {
+    return bytes(twoBytes());
+  }
+
+  byte[] rest() {
+    return bytes(in.readableBytes());
+  }
+
+  private byte[] bytes(int length) {
+    ByteBuf enough = has(length);
+    byte[] bytes = new byte[length];
+    enough.readBytes(bytes);
+    return bytes;
+  }
+
+  /** Also control characters are refused: subscribers may close their connections for them. */
+  String text() {
+    byte[] bytes = binary();
+    if (isPlain(bytes)) {
+      return new String(bytes, US_ASCII);
+    }
+    try {
+      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      if (!text.codePoints().allMatch(DevicePaths::isPrintable)) {
+        throw Violation.malformed("a text has a control character");
+      }
+      return text;
+    } catch (CharacterCodingException _) {
+      throw Violation.malformed("a text is no UTF-8");
+    }
+  }
+
+  private static boolean isPlain(byte[] bytes) {
+    for (byte next : bytes) {
+      if (next < ' ' || next > '~') {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  Fields next(int length) {
+    return new Fields(has(length).readSlice(length));
+  }
+
+  void end() {
+    if (hasMore()) {
+      throw Violation.malformed("a packet has bytes after its last field");
+    }
+  }
+}

@@ -1,0 +1,315 @@
+package io.escrowmq.protocol.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.Broker;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.SecuritySettings;
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.DevicePlace;
+import io.escrowmq.spi.protocol.DeviceSend;
+import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolServer;
+import io.escrowmq.spi.protocol.ProtocolSettings;
+import io.escrowmq.spi.protocol.Routes;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.access.CheckedBroker;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
+import io.escrowmq.spi.protocol.devices.DeviceLog;
+import io.escrowmq.spi.protocol.devices.DeviceRows;
+import io.escrowmq.spi.protocol.devices.DeviceSessions;
+import io.escrowmq.spi.protocol.devices.RetainedMessages;
+import io.escrowmq.spi.protocol.messages.PlainMessage;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.testkit.InMemoryStorage;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
+
+/** A real broker over a store in memory, behind this protocol's listener, whose clock can leap. */
+final class MqttFixture implements AutoCloseable {
+
+  final Broker broker;
+  final InMemoryStorage storage;
+
+  /** Makes every write of the protocol fail with this, while it is there. */
+  volatile @Nullable BrokerException trouble;
+
+  private final Map<String, String> options =
+      new HashMap<>(Map.of("port", "0", "event-loops", "1"));
+  private final Optional<DeviceCluster> cluster;
+  private final AtomicLong aheadMs = new AtomicLong();
+  private final List<AutoCloseable> open = new CopyOnWriteArrayList<>();
+  private volatile Life life;
+  private volatile ProtocolServer server;
+
+  MqttFixture(BrokerSettings settings, Map<String, String> more, Optional<DeviceCluster> cluster) {
+    TimeSource time = TimeSource.system();
+    this.storage =
+        InMemoryStorage.openInline(
+            StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
+    this.broker = Broker.start(settings, storage, time);
+    this.cluster = cluster;
+    options.putAll(more);
+    start();
+  }
+
+  /** New topics have one queue, so that all their messages have one order. */
+  static MqttFixture with(Map<String, String> options) {
+    return new MqttFixture(queues(1), options, Optional.empty());
+  }
+
+  static MqttFixture plain() {
+    return with(Map.of());
+  }
+
+  static BrokerSettings queues(int count) {
+    BrokerSettings.Topics usual = BrokerSettings.DEFAULT.topics();
+    return BrokerSettings.DEFAULT.withTopics(
+        new BrokerSettings.Topics(
+            true, count, usual.maxReconsumeTimes(), usual.delayLevels(), true));
+  }
+
+  /** One that asks for users, and knows the administrator {@code ann}. */
+  static MqttFixture withUsers() {
+    User ann = new User("ann", new Secret("secret-of-ann"), User.Type.SUPER, User.Status.ENABLED);
+    return new MqttFixture(
+        queues(1).withSecurity(new SecuritySettings(true, Optional.of(ann), false)),
+        Map.of(),
+        Optional.empty());
+  }
+
+  private void start() {
+    life = new Life(broker.devices());
+    TimeSource time =
+        new TimeSource() {
+          @Override
+          public long nowMs() {
+            return TimeSource.system().nowMs() + aheadMs.get();
+          }
+
+          @Override
+          public long nanos() {
+            return TimeSource.system().nanos() + aheadMs.get() * 1_000_000;
+          }
+        };
+    ProtocolContext context =
+        new ProtocolContext(
+            broker,
+            Routes.ofOne(broker),
+            time,
+            _ -> {},
+            new DevicePlace(Optional.of(life), cluster));
+    server =
+        new MqttProtocolProvider()
+            .start(
+                new ProtocolSettings("127.0.0.1", "127.0.0.1", options),
+                CheckedBroker.context(context));
+  }
+
+  /** The protocol's clock leaps. */
+  void later(Duration time) {
+    aheadMs.addAndGet(time.toMillis());
+  }
+
+  /** Stops the protocol as a server does, and starts it again. */
+  void restart() {
+    server.drain(Duration.ofSeconds(20));
+    server.close();
+    start();
+  }
+
+  /** From now on nothing of the protocol reaches the store, or is answered; another one starts. */
+  void crash() {
+    life.end();
+    Thread closing = Thread.ofVirtual().start(server::close);
+    open.add(closing::join);
+    start();
+  }
+
+  InetSocketAddress address() {
+    return server.endpoints().get("mqtt");
+  }
+
+  long figure(String name) {
+    return server.statistics().get(name);
+  }
+
+  DeviceDesk desk() {
+    return broker.operations().deviceDesk();
+  }
+
+  /** Has sent its CONNECT. */
+  Device greet(Greeting greeting) {
+    return closing(Device.greeting(address(), greeting));
+  }
+
+  <T extends AutoCloseable> T closing(T client) {
+    open.addFirst(client);
+    return client;
+  }
+
+  Device connect(Greeting greeting) {
+    Device device = greet(greeting);
+    device.welcome();
+    return device;
+  }
+
+  /** Any client of 5.0. */
+  Device device() {
+    return connect(Greeting.of(""));
+  }
+
+  Device subscriber(String filter, int options) {
+    Device device = device();
+    assertThat(device.subscribe(filter, options).code()).isEqualTo(options & 3);
+    return device;
+  }
+
+  /** The messages in the first queue of a topic. */
+  List<Message> stored(String topic) {
+    return broker
+        .devices()
+        .log()
+        .read(new QueueId(topic, 0), 0, new ReadLimits(1_000, 1 << 24))
+        .messages();
+  }
+
+  /** Sends as a client of another protocol does. */
+  void send(PlainMessage message) {
+    broker.sending().send(message.request("others", "", address(), 0)).toCompletableFuture().join();
+  }
+
+  int rows(String table) {
+    return storage.tables().scan(table, Bytes.EMPTY, Optional.empty(), 10_000).size();
+  }
+
+  static ConditionFactory await() {
+    return Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(10))
+        .dontCatchUncaughtExceptions();
+  }
+
+  @Override
+  public void close() throws Exception {
+    for (AutoCloseable client : open) {
+      client.close();
+    }
+    server.close();
+    broker.close();
+    storage.close();
+  }
+
+  /** The broker as one run of the protocol sees it. */
+  private final class Life implements DeviceServices, DeviceRows {
+
+    private final DeviceServices real;
+    private volatile boolean ended;
+
+    Life(DeviceServices real) {
+      this.real = real;
+    }
+
+    synchronized void end() {
+      ended = true;
+    }
+
+    private synchronized CompletionStage<Boolean> whileAlive(
+        Supplier<CompletionStage<Boolean>> write) {
+      BrokerException refusal = trouble;
+      if (refusal != null) {
+        return CompletableFuture.failedFuture(refusal);
+      }
+      return ended
+          ? new CompletableFuture<>()
+          : write
+              .get()
+              .thenComposeAsync(done ->
+                  ended ? new CompletableFuture<>() : CompletableFuture.completedFuture(done));
+    }
+
+    @Override
+    public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
+      return whileAlive(() -> real.publish(caller, send));
+    }
+
+    @Override
+    public CompletionStage<SendServices.SentOnce> publishOnce(
+        Caller caller, SendRequest request, SendServices.SendKey key) {
+      throw new UnsupportedOperationException("MQTT has no keys");
+    }
+
+    @Override
+    public CompletionStage<Boolean> write(List<Mutation> changes) {
+      return whileAlive(() -> real.rows().write(changes));
+    }
+
+    @Override
+    public Optional<TableRow> get(String table, Bytes key) {
+      return real.rows().get(table, key);
+    }
+
+    @Override
+    public List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit) {
+      return real.rows().scan(table, prefix, after, limit);
+    }
+
+    @Override
+    public BrokerServices broker() {
+      return real.broker();
+    }
+
+    @Override
+    public DeviceLog log() {
+      return real.log();
+    }
+
+    @Override
+    public DeviceRows rows() {
+      return this;
+    }
+
+    @Override
+    public RetainedMessages retained() {
+      return real.retained();
+    }
+
+    @Override
+    public Registration show(DeviceSessions sessions) {
+      return real.show(sessions);
+    }
+  }
+}

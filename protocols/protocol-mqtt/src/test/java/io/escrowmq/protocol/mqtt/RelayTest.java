@@ -1,0 +1,174 @@
+package io.escrowmq.protocol.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.spi.protocol.DevicePlace;
+import io.escrowmq.spi.protocol.ListenerPlace;
+import io.escrowmq.spi.protocol.ListenerRules;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolSettings;
+import io.escrowmq.spi.protocol.Routes;
+import io.escrowmq.spi.protocol.ServerPlan;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
+import io.escrowmq.spi.storage.TimeSource;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A server that passes connections on, in front of the broker of devices. */
+final class RelayTest {
+
+  /** What the servers of a cluster know. */
+  private static final class Cluster implements DeviceCluster {
+    volatile Optional<InetSocketAddress> address = Optional.empty();
+    final Set<String> elsewhere = ConcurrentHashMap.newKeySet();
+    private final String key;
+
+    Cluster(String key) {
+      this.key = key;
+    }
+
+    @Override
+    public Optional<InetSocketAddress> address(String protocol) {
+      return address;
+    }
+
+    @Override
+    public Optional<byte[]> key(String purpose) {
+      return Optional.of(key.getBytes(UTF_8));
+    }
+
+    @Override
+    public boolean hasOtherBrokers() {
+      return true;
+    }
+
+    @Override
+    public boolean isElsewhere(String topic) {
+      return elsewhere.contains(topic);
+    }
+  }
+
+  private final Cluster cluster = new Cluster("common");
+  private final MqttFixture broker =
+      new MqttFixture(MqttFixture.queues(1), Map.of(), Optional.of(cluster));
+
+  private InetSocketAddress front(Cluster known) {
+    ProtocolContext context =
+        new ProtocolContext(
+            broker.broker,
+            Routes.ofOne(broker.broker),
+            TimeSource.system(),
+            _ -> {},
+            new DevicePlace(Optional.empty(), Optional.of(known)));
+    ProtocolSettings settings =
+        new ProtocolSettings("127.0.0.1", "127.0.0.1", Map.of("port", "0", "event-loops", "1"));
+    return broker
+        .closing(new MqttProtocolProvider().start(settings, context))
+        .endpoints()
+        .get("mqtt");
+  }
+
+  private Device connect(InetSocketAddress front, Greeting greeting) {
+    Device device = broker.closing(Device.greeting(front, greeting));
+    device.welcome();
+    return device;
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    broker.close();
+  }
+
+  @Test
+  void devicesMeetWhereverTheyConnectAndAreKnownByTheirOwnAddress() throws Exception {
+    cluster.address = Optional.of(broker.address());
+    InetSocketAddress one = front(cluster);
+    InetSocketAddress two = front(cluster);
+    Device subscriber = connect(one, Greeting.of("roaming").durable());
+    subscriber.subscribe("t/#", 1);
+    Socket socket = new Socket(two.getAddress(), two.getPort());
+    Device publisher = broker.closing(new Device(socket, 5)).send(Greeting.of("").bytes());
+    publisher.welcome();
+    String large = "x".repeat(3_000_000);
+
+    publisher.publish("t/a", large);
+
+    assertThat(subscriber.take().text().equals(large)).isTrue();
+    assertThat(broker.stored("t").getFirst().bornHost()).isEqualTo(socket.getLocalSocketAddress());
+    subscriber.ping();
+    Device moved = connect(two, Greeting.of("roaming").durable());
+    WithServer.assertEnds(subscriber, 0x8E);
+    try (Device hasty = Device.greeting(one, Greeting.of(""))) {
+      hasty.send(hasty.message(0, 0, "t/a", "sent and gone")).disconnect();
+    }
+    assertThat(moved.take().text()).isEqualTo("sent and gone");
+  }
+
+  @Test
+  void connectionsEndWhenTheBrokerIsAwayOrHasMoved() {
+    InetSocketAddress front = front(cluster);
+    assertThat(broker.closing(Device.at(front, 5)).read()).isEmpty();
+    cluster.address = Optional.of(broker.address());
+    Device device = connect(front, Greeting.of(""));
+
+    cluster.address = Optional.of(front);
+
+    assertThat(device.read()).isEmpty();
+  }
+
+  @Test
+  void theBrokerTakesOnlyWhomItsOwnClusterVouchesFor() throws Exception {
+    Cluster other = new Cluster("another");
+    other.address = Optional.of(broker.address());
+    assertThat(broker.closing(Device.at(front(other), 5)).read()).isEmpty();
+
+    try (Socket direct = new Socket(broker.address().getAddress(), broker.address().getPort())) {
+      direct.getOutputStream().write(Greeting.of("direct").bytes());
+      assertThat(direct.getInputStream().readAllBytes()).as("a challenge, and no more").hasSize(16);
+    }
+  }
+
+  @Test
+  void aFilterThatWouldMissAPartIsRefused() {
+    cluster.address = Optional.of(broker.address());
+    cluster.elsewhere.add("spread");
+    Device device = connect(front(cluster), Greeting.of(""));
+
+    assertThat(
+            Stream.of("spread/a", "$share/g/spread/#", "#")
+                .map(it -> device.subscribe(it, 1).code()))
+        .containsOnly(0x83);
+    assertThat(device.subscribe("whole/a", 1).code()).isEqualTo(1);
+    assertThat(broker.broker.topics().configured("whole")).isPresent();
+  }
+
+  @Test
+  void onlyTheFirstBrokerAndTheFrontListen() {
+    ServerPlan set =
+        new ServerPlan(Map.of("mqtt", Map.of("port", "1883")), true, false, false, true, List.of());
+    ServerPlan unset = new ServerPlan(Map.of(), true, false, false, true, List.of());
+    ListenerRules rules = new MqttProtocolProvider().listeners();
+
+    assertThat(rules.options(ListenerPlace.FRONT, set))
+        .containsEntry("port", "1883")
+        .containsEntry("enabled", "true");
+    assertThat(rules.options(new ListenerPlace(1, 0, false), set))
+        .containsEntry("port", "1884")
+        .containsEntry("enabled", "true");
+    assertThat(rules.options(new ListenerPlace(2, 1, false), set))
+        .containsEntry("enabled", "false");
+    assertThat(rules.options(ListenerPlace.FRONT, unset)).containsEntry("enabled", "false");
+    assertThat(rules.notice(unset).orElseThrow()).contains("escrowmq.mqtt.port");
+  }
+}

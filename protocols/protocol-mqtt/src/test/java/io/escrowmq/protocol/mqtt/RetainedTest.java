@@ -1,0 +1,131 @@
+package io.escrowmq.protocol.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Frame;
+import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The last message of a path, for subscribers that come later. */
+final class RetainedTest extends WithServer {
+
+  @Test
+  void onlyTheLastRetainedOneGreets() {
+    Device publisher = server.device();
+    publisher.retain("last/a", "old");
+    publisher.retain("last/a", "new", USER, "n", "v");
+    publisher.publish("last/a", "not retained");
+    publisher.retain("last/b", "deleted");
+    publisher.retain("last/b", "");
+
+    Device device = server.subscriber("last/#", 2);
+    Frame greeting = device.take();
+    publisher.publish("last/b", "live");
+
+    assertThat(List.of(greeting.text(), greeting.retain(), greeting.qos()))
+        .containsExactly("new", true, 1);
+    assertThat(greeting.property(USER)).containsExactly("n=v");
+    assertThat(device.take().text()).isEqualTo("live");
+  }
+
+  @Test
+  void liveMessagesSayThatTheyAreRetainedOnlyOnRequest() {
+    Device plain = server.subscriber("flag", 0x21);
+    Device asking = server.subscriber("flag", 0x29);
+
+    server.device().retain("flag", "x");
+    server.device().retain("flag", "");
+
+    assertThat(plain.take().retain()).isFalse();
+    assertThat(asking.take().retain()).isTrue();
+    assertThat(plain.take().text()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0x00,2", "0x10,1", "0x20,0"})
+  void aSubscriptionSaysWhenItIsGreeted(int handling, int greetings) {
+    String path = "handling/" + handling;
+    Device publisher = server.device();
+    publisher.retain(path, "greeting");
+    Device device = server.device();
+
+    for (int round = 0; round < 2; round++) {
+      device.subscribe(path, handling | 1);
+      if (round < greetings) {
+        assertThat(device.take().text()).isEqualTo("greeting");
+      }
+      publisher.publish(path, "live");
+      assertThat(device.take().text()).isEqualTo("live");
+    }
+  }
+
+  @Test
+  void manyComeAtTheClientsPaceAlsoAcrossConnections() {
+    Device publisher = server.device();
+    List<String> texts = IntStream.range(1000, 1450).mapToObj(Integer::toString).toList();
+    texts.forEach(text -> publisher.retain("pace/" + text + "/state", text));
+    publisher.retain("pace/1200/other", "unwanted");
+    Greeting greeting = Greeting.of("pace").durable().with(RECEIVE_MAXIMUM, (short) 3);
+    Device first = server.connect(greeting);
+    first.subscribe("pace/+/state", 1);
+
+    List<String> got = new ArrayList<>(take(first, 250));
+    first.hangUp();
+    got.addAll(take(server.connect(greeting), 200));
+
+    assertThat(got).isEqualTo(texts);
+  }
+
+  @Test
+  void oneThatIsNewerThanTheSubscriptionComesOnce() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      Device publisher = own.device();
+      publisher.retain("newer/a", "old");
+      publisher.retain("newer/b", "replaced");
+      Device device = own.connect(Greeting.of("").with(RECEIVE_MAXIMUM, (short) 1));
+      device.subscribe("newer/#", 1);
+      own.later(Duration.ofMillis(1));
+      publisher.retain("newer/b", "new");
+      publisher.publish("newer/c", "last");
+
+      assertThat(take(device, 3)).containsExactly("old", "new", "last");
+    }
+  }
+
+  @Test
+  void aLargeOneIsRefused() {
+    Frame answer = server.device().retain("large", "x".repeat(256 * 1024 + 1));
+
+    assertThat(answer.code()).isEqualTo(0x83);
+    assertThat(server.stored("large")).isEmpty();
+  }
+
+  @Test
+  void itOutlivesItsQueueAndACrashButNotItsExpiry() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      own.device().retain("kept/a", "brief", EXPIRY, 500L);
+      own.device().retain("kept/b", "lasting", EXPIRY, 5000L);
+      own.storage
+          .write(WriteBatch.of(new Mutation.Trim(new QueueId("kept", 0), 2)))
+          .toCompletableFuture()
+          .join();
+      own.crash();
+      own.later(Duration.ofSeconds(1000));
+
+      Frame greeting = own.subscriber("kept/#", 1).take();
+
+      assertThat(greeting.text()).isEqualTo("lasting");
+      assertThat((Long) greeting.property(EXPIRY).getFirst()).isBetween(3800L, 4000L);
+    }
+  }
+}

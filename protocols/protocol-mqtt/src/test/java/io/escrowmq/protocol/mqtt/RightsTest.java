@@ -1,0 +1,157 @@
+package io.escrowmq.protocol.mqtt;
+
+import static io.escrowmq.protocol.mqtt.MqttFixture.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Frame;
+import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.spi.protocol.security.Acl;
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.security.PolicyEntry;
+import io.escrowmq.spi.protocol.security.ResourcePattern;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Users, and rights down to the path. */
+final class RightsTest extends WithServer {
+
+  RightsTest() {
+    super(MqttFixture.withUsers());
+  }
+
+  /** Each right is {@code ALLOW|DENY ACTION RESOURCE}. */
+  private void allow(String user, String... rights) {
+    if (server.broker.authority().principal(user).isEmpty()) {
+      server.broker.authority().users().create(user(user, "secret-of-" + user));
+    }
+    List<PolicyEntry> entries =
+        Stream.of(rights)
+            .map(right -> right.split(" ", -1))
+            .map(words ->
+                new PolicyEntry(
+                    ResourcePattern.parse(words[2]).orElseThrow(),
+                    Set.of(Action.of(words[1]).orElseThrow()),
+                    List.of(),
+                    PolicyEntry.Decision.valueOf(words[0])))
+            .toList();
+    server.broker.authority().acls().put(new Acl(user, entries, List.of()));
+  }
+
+  private static User user(String name, String secret) {
+    return new User(name, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED);
+  }
+
+  private Device as(String user, Greeting greeting) {
+    return server.connect(greeting.as(user, "secret-of-" + user));
+  }
+
+  @Test
+  void whoIsNotKnownIsRefused() {
+    assertThat(server.greet(Greeting.of("a")).next().code()).isEqualTo(0x87);
+    assertThat(server.greet(Greeting.of("a").as("eve", "a guess")).next().code()).isEqualTo(0x86);
+    assertThat(server.greet(new Greeting(4, "a").as("eve", "a guess")).next().code()).isEqualTo(4);
+    await().until(() -> server.greet(Greeting.of("a").as("eve", "a guess")).next().code() == 0x9F);
+  }
+
+  @Test
+  void anEntryCoversWhatIsBelowItUnlessANarrowerOneSaysNo() {
+    allow("seven", "ALLOW Pub Topic:plant/7", "ALLOW Pub Topic:hall", "DENY Pub Topic:hall/safe*");
+    Device device = as("seven", Greeting.of(""));
+
+    assertThat(
+            Stream.of("plant/7", "plant/7/temp", "hall/door")
+                .map(path -> device.publish(path, "x").code()))
+        .containsOnly(0);
+    assertThat(
+            Stream.of("plant", "plant/70", "plant/8/temp", "hall/safe/door", "halls")
+                .map(path -> device.publish(path, "x").code()))
+        .containsOnly(0x87);
+    assertThat(
+            server
+                .greet(Greeting.of("").as("seven", "secret-of-seven").will("plant/8", "x", false))
+                .next()
+                .code())
+        .isEqualTo(0x87);
+  }
+
+  @Test
+  void aFilterNeedsItsLiteralPartAndEachMessageItsPath() {
+    allow("reader", "ALLOW Sub Topic:site/a", "DENY Sub Topic:site/a/secret");
+    allow("nothing", "ALLOW Pub Topic:*");
+    Device ann = as("ann", Greeting.of(""));
+    ann.retain("site/a/secret/key", "retained secret");
+    Device device = as("reader", Greeting.of(""));
+
+    assertThat(
+            Stream.of("site/#", "site/b", "site/a/secret/#", "$share/g/site/a/#")
+                .map(it -> device.subscribe(it, 1).code()))
+        .containsOnly(0x87);
+    assertThat(as("nothing", Greeting.of("")).subscribe("#", 1).code()).isEqualTo(0x87);
+    assertThat(Stream.of("site/a/#", "#").map(it -> device.subscribe(it, 1).code()))
+        .containsOnly(1);
+    ann.publish("site/b", "of others");
+    ann.publish("site/a/secret", "secret");
+    ann.publish("site/a/open", "open");
+    assertThat(device.take().text()).isEqualTo("open");
+  }
+
+  @Test
+  void aSubscriptionAndAWillEndWithTheirRight() {
+    allow("former", "ALLOW All Topic:former");
+    Device device = as("former", Greeting.of("former").will("former/a", "will", false));
+    device.subscribe("former/#", 1);
+
+    allow("former", "ALLOW Sub Topic:former/b");
+
+    Device ann = as("ann", Greeting.of(""));
+    ann.publish("former/a", "no longer");
+    ann.publish("former/b", "still");
+    assertThat(device.take().text()).isEqualTo("still");
+    device.hangUp();
+    await().until(() -> server.figure("wills-refused-total") == 1);
+    assertThat(server.stored("former")).hasSize(2);
+  }
+
+  @Test
+  void aClientIdIsEachUsersOwn() {
+    allow("owner", "ALLOW Sub Topic:owned");
+    allow("thief", "ALLOW Sub Topic:owned");
+    Device owner = as("owner", Greeting.of("same").durable());
+    owner.subscribe("owned", 1);
+
+    assertThat(
+            server
+                .greet(Greeting.of("same").durable().as("thief", "secret-of-thief"))
+                .welcome()
+                .resumed())
+        .isFalse();
+
+    as("ann", Greeting.of("")).publish("owned", "x");
+    assertThat(owner.take().text()).isEqualTo("x");
+  }
+
+  @Test
+  void aNewSecretEndsTheConnectionAndLosesNothing() {
+    allow("rotated", "ALLOW Sub Topic:rotated");
+    Device device = as("rotated", Greeting.of("rotated").durable());
+    device.subscribe("rotated", 1);
+
+    server.broker.authority().users().change(user("rotated", "another secret"));
+    as("ann", Greeting.of("")).publish("rotated", "meanwhile");
+
+    assertThat(device.next())
+        .extracting(Frame::type, Frame::code)
+        .containsExactly(Frame.DISCONNECT, 0x87);
+    assertThat(
+            server
+                .connect(Greeting.of("rotated").durable().as("rotated", "another secret"))
+                .take()
+                .text())
+        .isEqualTo("meanwhile");
+  }
+}

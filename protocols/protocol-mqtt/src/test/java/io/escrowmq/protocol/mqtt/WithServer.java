@@ -1,0 +1,51 @@
+package io.escrowmq.protocol.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Frame;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.TestInstance;
+
+/** Tests that share one server; each has topics and client ids of its own. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class WithServer {
+
+  static final int EXPIRY = 0x02;
+  static final int SUBSCRIPTION_ID = 0x0B;
+  static final int SESSION_EXPIRY = 0x11;
+  static final int WILL_DELAY = 0x18;
+  static final int REASON = 0x1F;
+  static final int RECEIVE_MAXIMUM = 0x21;
+  static final int ALIAS = 0x23;
+  static final int USER = 0x26;
+  static final int PACKET_SIZE = 0x27;
+
+  final MqttFixture server;
+
+  WithServer() {
+    this(MqttFixture.plain());
+  }
+
+  WithServer(MqttFixture server) {
+    this.server = server;
+  }
+
+  @AfterAll
+  final void stop() throws Exception {
+    server.close();
+  }
+
+  /** The texts of the next messages. */
+  static List<String> take(Device device, int count) {
+    return Stream.generate(() -> device.take().text()).limit(count).toList();
+  }
+
+  /** The next thing is a DISCONNECT with this code, and the last. */
+  static void assertEnds(Device device, int code) {
+    assertThat(device.expect(Frame.DISCONNECT).code()).isEqualTo(code);
+    assertThat(device.read()).isEmpty();
+  }
+}

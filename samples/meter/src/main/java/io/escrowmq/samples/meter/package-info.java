@@ -1,0 +1,8 @@
+/**
+ * A meter that speaks MQTT and a service that speaks RocketMQ's protocol, with no bridge between
+ * them. Start at {@code PrepaidMeter}.
+ */
+@NullMarked
+package io.escrowmq.samples.meter;
+
+import org.jspecify.annotations.NullMarked;
