@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>dev-mqtt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-light</artifactId>
       <version>${project.version}</version>
     </dependency>

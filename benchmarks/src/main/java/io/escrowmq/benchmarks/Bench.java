@@ -26,6 +26,8 @@ public final class Bench {
         cluster  sends to three servers that replicate and to one server, and what each costs the processor
         transactions  transactional sends in turns with plain ones, and both with RocketMQ's if it is there
         http     sends over HTTP in turns with those of the remoting protocol, over as many connections
+        mqtt     the same with MQTT and QoS 1
+        devices  memory for each idle MQTT session, with and without TLS, and how soon all are current after they missed many messages
         delay    how late delayed messages arrive at the official client while many more wait
         light    memory for each connected gRPC client, and how soon a message goes from one to another
         enqueue  transfers in PostgreSQL with and without an enqueued message, and how soon a client has it
@@ -47,10 +49,12 @@ public final class Bench {
         --jdbc-url URL       engine: the PostgreSQL or MariaDB to measure, soak: the PostgreSQL (default: a throw-away one); keeps tables in its schema
         --pending N          delay: messages that wait for hours meanwhile (default 1000000); saga: open sagas (the same)
         --rate N             delay, light: messages due a second (default 10000, light: 1000)
-        --turns N            client, transactions, light, http, saga: how often each is measured (default 5; client, saga: 3)
+        --turns N            client, transactions, light, http, mqtt, saga: how often each is measured (default 5; client, saga: 3)
         --clients N          light: connected consumers for whom there is no message (default 2000)
+        --sessions N         devices: how many (default 10000; each takes a file descriptor here and in the server)
+        --messages N         devices: how many they miss together (default 1000000)
         --tls no             light: clients do not encrypt, as they do if they are not told otherwise
-        --threads N,M        transactions, cluster, http, saga: how many threads send (default 16,64; cluster: 64,1024; http: 64; saga: 1,64)
+        --threads N,M        transactions, cluster, http, mqtt, saga: how many threads send (default 16,64; cluster: 64,1024; http, mqtt: 64; saga: 1,64)
         --rocketmq DIR       client, transactions, delay, light: then measure Apache RocketMQ too; DIR holds the jars of its name server,
                              broker and proxy
         --what A,B           growth: only some of topics, queues, groups, members, key, keys, open-transactions, transactions, backlog
@@ -58,7 +62,7 @@ public final class Bench {
         --n N                growth: how many at first, then 10 and 100 times as many (default: others for each; queues: at most 40)
         --log-gb N           start: size of the log before the SIGKILL (default 10)
         --secured yes        client, transactions, delay: our server asks its clients who they are, and they sign
-        --durability LEVEL   client, transactions, delay, light, http: durable (default) or written
+        --durability LEVEL   client, transactions, delay, light, http, mqtt: durable (default) or written
       """;
 
   private Bench() {}
@@ -118,7 +122,9 @@ public final class Bench {
     all.put("client", () -> new ClientBenchmark(setup).run());
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
     all.put("transactions", () -> new TransactionBenchmark(setup).run());
-    all.put("http", () -> new HttpBenchmark(setup).run());
+    all.put("http", () -> new ProtocolBenchmark(setup, ProtocolBenchmark.Other.HTTP).run());
+    all.put("mqtt", () -> new ProtocolBenchmark(setup, ProtocolBenchmark.Other.MQTT).run());
+    all.put("devices", () -> new DeviceBenchmark(setup).run());
     all.put("light", () -> new LightBenchmark(setup).run());
     all.put("delay", () -> new DelayBenchmark(setup).run());
     all.put("growth", () -> growth(setup));

@@ -3,6 +3,8 @@ package io.escrowmq.benchmarks;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.Wire;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,6 +57,18 @@ final class RequestLine implements AutoCloseable {
         return answer.startsWith("HTTP/1.1 201");
       }
     },
+    MQTT {
+      @Override
+      int length(byte[] bytes, int count) {
+        return count < 2 ? Integer.MAX_VALUE : 2 + bytes[1];
+      }
+
+      /* A CONNACK or a PUBACK that says yes. */
+      @Override
+      boolean isAccepted(String answer) {
+        return answer.equals(" \2\0\0") || answer.equals("@\2\0\1");
+      }
+    },
     REMOTING {
       @Override
       int length(byte[] bytes, int count) {
@@ -95,6 +109,15 @@ final class RequestLine implements AutoCloseable {
     return new RequestLine(port, request, Protocol.HTTP);
   }
 
+  /** One that speaks MQTT 3.1.1 with QoS 1; it has a path of its own below the topic. */
+  static RequestLine mqtt(int port, String topic, int number) throws IOException {
+    byte[] request =
+        Wire.packet(0x32, topic + "/" + number, (short) 1, new byte[OfficialProducers.BODY_BYTES]);
+    RequestLine line = new RequestLine(port, request, Protocol.MQTT);
+    int _ = line.send(new Greeting(4, "").bytes());
+    return line;
+  }
+
   /**
    * One that speaks the remoting protocol, as RocketMQ's clients do.
    *
@@ -123,7 +146,11 @@ final class RequestLine implements AutoCloseable {
 
   /** Sends the message once; returns the number of messages that the server has acknowledged. */
   int send() throws IOException {
-    socket.getOutputStream().write(request);
+    return send(request);
+  }
+
+  private int send(byte[] bytes) throws IOException {
+    socket.getOutputStream().write(bytes);
     InputStream in = socket.getInputStream();
     int count = 0;
     while (count < protocol.length(answer, count)) {

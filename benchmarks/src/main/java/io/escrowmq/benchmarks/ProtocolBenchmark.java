@@ -17,14 +17,15 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Sends over HTTP beside sends of the remoting protocol: the same messages to the same server, in
- * turns, over as many connections that each wait for their answer.
+ * Sends over HTTP or MQTT beside sends of the remoting protocol: the same messages to the same
+ * server, in turns, over as many connections that each wait for their answer.
  */
-final class HttpBenchmark {
+final class ProtocolBenchmark {
 
   private static final int WARM_UP_TURNS = 5;
   private static final int QUEUES = 8;
 
+  private final Other other;
   private final Path directory;
   private final ClientLoad load;
   private final int turns;
@@ -32,7 +33,22 @@ final class HttpBenchmark {
   private final String durability;
   private final PrintStream out;
 
-  HttpBenchmark(Setup setup) {
+  /** Whose sends are compared. */
+  enum Other {
+    HTTP("httpMessages", 0.5),
+    MQTT("mqtt", 0.8);
+
+    private final String role;
+    private final double target;
+
+    Other(String role, double target) {
+      this.role = role;
+      this.target = target;
+    }
+  }
+
+  ProtocolBenchmark(Setup setup, Other other) {
+    this.other = other;
     this.directory = setup.directory();
     this.load = new ClientLoad(setup.length());
     this.turns = setup.number("turns", 5);
@@ -45,7 +61,9 @@ final class HttpBenchmark {
     Path home = directory.resolve("http-" + System.nanoTime());
     Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
     List<String> settings =
-        List.of("--escrowmq.http.port=0", "--escrowmq.storage.durability=" + durability);
+        List.of(
+            "--escrowmq." + other.name().toLowerCase(Locale.ROOT) + ".port=0",
+            "--escrowmq.storage.durability=" + durability);
     try (Contenders.Removed _ = new Contenders.Removed(home);
         ServerProcess server = ServerProcess.start(jar, home, ServerFlags.broker(), settings)) {
       for (int count : connections) {
@@ -63,12 +81,13 @@ final class HttpBenchmark {
         load.length().toSeconds(),
         durability);
     String topic = "bench-" + System.nanoTime();
-    int http = port(server.endpoint("httpMessages"));
+    int port = port(server.endpoint(other.role));
     int remoting = port(server.remoting());
-    try (Series first = new Series("HTTP", server);
+    try (Series first = new Series(other.name(), server);
         Series second = new Series("remoting", server)) {
       for (int i = 0; i < count; i++) {
-        first.lines.add(RequestLine.http(http, topic));
+        first.lines.add(
+            other == Other.HTTP ? RequestLine.http(port, topic) : RequestLine.mqtt(port, topic, i));
         second.lines.add(RequestLine.remoting(remoting, topic, i % QUEUES));
       }
       for (int turn = -WARM_UP_TURNS; turn < turns; turn++) {
@@ -79,8 +98,9 @@ final class HttpBenchmark {
       out.println(second);
       out.printf(
           Locale.ROOT,
-          "%.2f times the rate of the remoting protocol; target: 0.5%n",
-          first.measured.medianRatio(second.measured));
+          "%.2f times the rate of the remoting protocol; target: %.1f%n",
+          first.measured.medianRatio(second.measured),
+          other.target);
     }
   }
 

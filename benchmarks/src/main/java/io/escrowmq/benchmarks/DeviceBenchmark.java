@@ -1,0 +1,204 @@
+package io.escrowmq.benchmarks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.Setup;
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Frame;
+import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.server.process.TestCertificates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** Many sessions of MQTT: what an idle one takes, and how soon all are current after an absence. */
+final class DeviceBenchmark {
+
+  private static final int WINDOW = 100;
+  private static final int AT_ONCE = 200;
+  private static final String BODY = "x".repeat(100);
+  private static final Pattern USED = Pattern.compile("used (\\d+)K");
+  private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
+
+  private final Setup setup;
+  private final int sessions;
+  private final int messages;
+
+  DeviceBenchmark(Setup setup) {
+    this.setup = setup;
+    this.sessions = setup.number("sessions", 10_000);
+    this.messages = setup.number("messages", 1_000_000) / sessions * sessions;
+  }
+
+  void run() throws Exception {
+    measure(false);
+    measure(true);
+  }
+
+  private void measure(boolean tls) throws Exception {
+    Path home = setup.folder("devices");
+    List<String> settings =
+        new ArrayList<>(
+            List.of(
+                "--escrowmq.mqtt.port=0",
+                "--escrowmq.mqtt.max-connections=" + 2 * sessions,
+                "--escrowmq.mqtt.max-connections-per-address=" + 2 * sessions,
+                "--escrowmq.mqtt.max-sessions-per-user=" + 2 * sessions));
+    try (Contenders.Removed _ = new Contenders.Removed(home)) {
+      SocketFactory sockets =
+          tls ? certificate(Files.createDirectories(home), settings) : SocketFactory.getDefault();
+      try (ServerProcess server =
+          Setup.server(home.resolve("data"), ServerFlags.brokerWithWholeHeap(), settings)) {
+        String[] address = server.endpoint("mqtt").split(":", -1);
+        Fleet fleet = new Fleet(sockets, address[0], Integer.parseInt(address[1]));
+        idle(server, fleet, tls ? "with TLS" : "without TLS");
+        if (!tls) {
+          returning(fleet);
+        }
+      }
+    }
+  }
+
+  /** Makes connections. */
+  private record Fleet(SocketFactory sockets, String host, int port) {
+
+    Device connect(Greeting greeting) throws IOException {
+      Device device =
+          new Device(sockets.createSocket(host, port), 5).patience(Duration.ofMinutes(10));
+      device.send(greeting.bytes()).welcome();
+      return device;
+    }
+  }
+
+  /** Makes a certificate, adds its settings, and returns what trusts it. */
+  private static SocketFactory certificate(Path folder, List<String> settings) throws Exception {
+    TestCertificates certificates = new TestCertificates(folder);
+    X509Certificate _ = certificates.install("devices");
+    settings.add("--escrowmq.mqtt.tls-certificate=" + certificates.certificate());
+    settings.add("--escrowmq.mqtt.tls-key=" + certificates.key());
+    KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+    trusted.load(null, null);
+    trusted.setCertificateEntry(
+        "authority", TestCertificates.certificateIn(certificates.authority()));
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(trusted);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    return context.getSocketFactory();
+  }
+
+  private interface Task {
+    Device of(int number) throws IOException;
+  }
+
+  /** The task for each number, each on a thread of its own, so many at a time. */
+  private static List<Device> each(int from, int to, int atOnce, Task task) throws Exception {
+    Semaphore room = new Semaphore(atOnce);
+    List<Future<Device>> all = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = from; i < to; i++) {
+        int number = i;
+        room.acquire();
+        all.add(
+            threads.submit(() -> {
+              try {
+                return task.of(number);
+              } finally {
+                room.release();
+              }
+            }));
+      }
+    }
+    return all.stream().map(Future::resultNow).toList();
+  }
+
+  /** A tenth comes first: what is loaded and compiled once is no part of a session. */
+  private void idle(ServerProcess server, Fleet fleet, String how) throws Exception {
+    Task subscribe =
+        number -> {
+          Device device = fleet.connect(Greeting.of("meter-" + number).durable());
+          device.subscribe("fleet/" + number + "/set", 1);
+          return device;
+        };
+    List<Device> devices = new ArrayList<>(each(-sessions / 10, 0, AT_ONCE, subscribe));
+    long heap = heapKiB(server);
+    long resident = residentKiB(server);
+    devices.addAll(each(0, sessions, AT_ONCE, subscribe));
+    double inHeap = (heapKiB(server) - heap) / (double) sessions;
+    double beside = (residentKiB(server) - resident) / (double) sessions;
+    setup.print(
+        "%d idle sessions %s: %.1f KiB each, %.1f of them in the heap; target: 30%n",
+        sessions, how, inHeap + beside, inHeap);
+    devices.forEach(Device::disconnect);
+  }
+
+  private void returning(Fleet fleet) throws Exception {
+    try (Device publisher = fleet.connect(Greeting.of(""))) {
+      for (int sent = 0; sent < messages; sent += WINDOW) {
+        Object[] some =
+            IntStream.range(sent, Math.min(messages, sent + WINDOW))
+                .mapToObj(n ->
+                    publisher.message(2, 1 + n % WINDOW, "fleet/" + n % sessions + "/set", BODY))
+                .toArray();
+        publisher.send(some);
+        Stream.of(some).forEach(_ -> publisher.expect(Frame.PUBACK));
+      }
+    }
+    long before = System.nanoTime();
+    List<Device> devices =
+        each(
+            0,
+            sessions,
+            sessions,
+            number -> {
+              Device device = fleet.connect(Greeting.of("meter-" + number).durable());
+              IntStream.range(0, messages / sessions).forEach(_ -> device.take());
+              return device;
+            });
+    setup.print(
+        "%d sessions that missed %d messages are current after %.1f s; target: 60%n",
+        sessions, messages, (System.nanoTime() - before) / 1e9);
+    devices.forEach(Device::close);
+  }
+
+  private static long heapKiB(ServerProcess server) throws IOException {
+    String _ = jcmd(server, "GC.run");
+    return USED.matcher(jcmd(server, "GC.heap_info"))
+        .results()
+        .mapToLong(it -> Long.parseLong(it.group(1)))
+        .sum();
+  }
+
+  private static String jcmd(ServerProcess server, String command) throws IOException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    Process process =
+        new ProcessBuilder(jcmd, Long.toString(server.pid()), command)
+            .redirectErrorStream(true)
+            .start();
+    return new String(process.getInputStream().readAllBytes(), UTF_8);
+  }
+
+  /** The heap is the process's from its start, so all that this grows by is beside it. */
+  private static long residentKiB(ServerProcess server) throws IOException {
+    String status = Files.readString(Path.of("/proc", Long.toString(server.pid()), "status"));
+    return Long.parseLong(RESIDENT.matcher(status).results().findFirst().orElseThrow().group(1));
+  }
+}
