@@ -54,6 +54,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>dev-mqtt</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Has its own gRPC, Netty and Protobuf inside, under other names. -->
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client-java</artifactId>

@@ -121,7 +121,12 @@ final class ContainerImage {
         .setWorkingDirectory(AbsoluteUnixPath.get(DATA))
         .setVolumes(AbsoluteUnixPath.get(DATA))
         .setExposedPorts(
-            Port.tcp(1883), Port.tcp(8080), Port.tcp(8081), Port.tcp(8082), Port.tcp(9876), Port.tcp(10911))
+            Port.tcp(1883),
+            Port.tcp(8080),
+            Port.tcp(8081),
+            Port.tcp(8082),
+            Port.tcp(9876),
+            Port.tcp(10911))
         .addEnvironmentVariable("LC_ALL", "C.UTF-8")
         .addEnvironmentVariable("MQ_COMMAND", CLIENT)
         .addEnvironmentVariable("ESCROWMQ_DATA_DIR", DATA + "/data")

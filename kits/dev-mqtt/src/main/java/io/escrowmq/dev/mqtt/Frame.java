@@ -131,6 +131,10 @@ public final class Frame {
     return path;
   }
 
+  public ByteBuffer payload() {
+    return ByteBuffer.wrap(payload).asReadOnlyBuffer();
+  }
+
   /** Its payload. */
   public String text() {
     return new String(payload, UTF_8);

@@ -32,7 +32,7 @@ final class WholeServer implements ServerUnderTest.Shared, ServerUnderTest.Morta
           case RemotingProtocol.ID -> process.remoting();
           case GrpcProtocol.ID -> process.grpc();
           case RestProtocol.ID -> URI.create(process.http()).getAuthority();
-          case HttpProtocol.ROLE -> process.endpoint(role);
+          case HttpProtocol.ROLE, MqttProtocol.ID -> process.endpoint(role);
           default -> throw new IllegalArgumentException("no listener is called " + role);
         };
     String[] parts = address.split(":", -1);

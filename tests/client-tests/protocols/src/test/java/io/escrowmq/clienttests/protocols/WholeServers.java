@@ -4,9 +4,16 @@ import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spi.protocol.testkit.ProtocolUnderTest;
 import io.escrowmq.spi.protocol.testkit.ServerUnderTest;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Servers as operators run them, with their data and logs under {@code target/servers}. */
 final class WholeServers implements ServerUnderTest.Source {
+
+  private final List<String> more;
+
+  WholeServers(String... more) {
+    this.more = List.of(more);
+  }
 
   @Override
   public ServerUnderTest.Shared shared(List<ProtocolUnderTest> protocols) {
@@ -18,12 +25,15 @@ final class WholeServers implements ServerUnderTest.Source {
     return new WholeServer(start("mortal"));
   }
 
-  private static ServerProcess start(String purpose) {
+  private ServerProcess start(String purpose) {
+    Stream<String> usual =
+        Stream.of(
+            "--escrowmq.http.port=0",
+            "--escrowmq.security.enabled=true",
+            "--escrowmq.security.admin-user=" + WholeServer.ADMINISTRATOR.user(),
+            "--escrowmq.security.admin-secret=" + WholeServer.ADMINISTRATOR.secret());
     return ServerProcess.start(
         ServerProcess.newFolder(purpose),
-        "--escrowmq.http.port=0",
-        "--escrowmq.security.enabled=true",
-        "--escrowmq.security.admin-user=" + WholeServer.ADMINISTRATOR.user(),
-        "--escrowmq.security.admin-secret=" + WholeServer.ADMINISTRATOR.secret());
+        Stream.concat(usual, more.stream()).toArray(String[]::new));
   }
 }
