@@ -22,9 +22,6 @@ final class Mailbox implements Executor {
 
   private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
 
-  /** Then the readers have their turn. */
-  private static final int MOST_IN_A_ROW = 2_000;
-
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
@@ -65,16 +62,19 @@ final class Mailbox implements Executor {
     }
   }
 
-  /** Runs some tasks, waiting so long for the first. */
+  /**
+   * Runs the tasks that are there, waiting so long for the first. All of them: else the readers
+   * would cause acknowledgements faster than they are taken, and new connections wait behind those.
+   */
   void runSome(long waitMs) throws InterruptedException {
     Runnable task = tasks.poll(waitMs, TimeUnit.MILLISECONDS);
-    for (int done = 1; task != null; done++) {
+    for (int left = tasks.size(); task != null; left--) {
       try {
         task.run();
       } catch (RuntimeException e) {
         LOG.error("A task of the sessions of devices failed; the others go on", e);
       }
-      task = done < MOST_IN_A_ROW ? tasks.poll() : null;
+      task = left > 0 ? tasks.poll() : null;
     }
   }
 }

@@ -18,6 +18,11 @@ import java.util.Map;
 final class Pages {
 
   private static final ReadLimits PAGE = new ReadLimits(1_024, 1 << 20);
+
+  /** Each page costs a look at all who are behind, so a crowd gets longer ones. */
+  private static final ReadLimits LONG_PAGE = new ReadLimits(16_384, 4 << 20);
+
+  private static final int CROWD = 1_000;
   private static final long MOST_KEPT_BYTES = 32 << 20;
   private static final int ENTRY_BYTES = 200;
 
@@ -51,11 +56,15 @@ final class Pages {
 
   /** From the store. */
   Page read(Feed feed, long offset) {
+    return read(feed, offset, PAGE);
+  }
+
+  private Page read(Feed feed, long offset, ReadLimits limits) {
     long from = offset;
-    MessageBatch batch = log.read(feed.queue, from, PAGE);
+    MessageBatch batch = log.read(feed.queue, from, limits);
     while (batch.messages().isEmpty() && from < batch.bounds().min()) {
       from = batch.bounds().min();
-      batch = log.read(feed.queue, from, PAGE);
+      batch = log.read(feed.queue, from, limits);
     }
     List<Entry> entries = new ArrayList<>(batch.messages().size());
     long bytes = 0;
@@ -72,7 +81,7 @@ final class Pages {
     if (known != null && offset < known.getValue().end()) {
       return known.getValue();
     }
-    Page page = read(feed, offset);
+    Page page = read(feed, offset, feed.behind.size() < CROWD ? PAGE : LONG_PAGE);
     if (!page.entries().isEmpty()) {
       feed.pages.put(page.from(), page);
       kept.add(page);
