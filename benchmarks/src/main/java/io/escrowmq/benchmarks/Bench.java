@@ -54,6 +54,7 @@ public final class Bench {
         --sessions N         devices: how many (default 10000; each takes a file descriptor here and in the server)
         --messages N         devices: how many they miss together (default 1000000)
         --tls no             light: clients do not encrypt, as they do if they are not told otherwise
+                             devices: only without TLS (no) or with it (yes)
         --threads N,M        transactions, cluster, http, mqtt, saga: how many threads send (default 16,64; cluster: 64,1024; http, mqtt: 64; saga: 1,64)
         --rocketmq DIR       client, transactions, delay, light: then measure Apache RocketMQ too; DIR holds the jars of its name server,
                              broker and proxy

@@ -32,7 +32,7 @@ import javax.net.ssl.TrustManagerFactory;
 final class DeviceBenchmark {
 
   private static final int WINDOW = 100;
-  private static final int AT_ONCE = 200;
+  private static final int AT_ONCE = 20;
   private static final String BODY = "x".repeat(100);
   private static final Pattern USED = Pattern.compile("used (\\d+)K");
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
@@ -48,8 +48,9 @@ final class DeviceBenchmark {
   }
 
   void run() throws Exception {
-    measure(false);
-    measure(true);
+    for (String tls : setup.option("tls", "no,yes").split(",", -1)) {
+      measure(tls.equals("yes"));
+    }
   }
 
   private void measure(boolean tls) throws Exception {
@@ -70,7 +71,7 @@ final class DeviceBenchmark {
         Fleet fleet = new Fleet(sockets, address[0], Integer.parseInt(address[1]));
         idle(server, fleet, tls ? "with TLS" : "without TLS");
         if (!tls) {
-          returning(fleet);
+          returning(server, fleet);
         }
       }
     }
@@ -127,7 +128,11 @@ final class DeviceBenchmark {
             }));
       }
     }
-    return all.stream().map(Future::resultNow).toList();
+    List<Device> devices = new ArrayList<>();
+    for (Future<Device> one : all) {
+      devices.add(one.get());
+    }
+    return devices;
   }
 
   /** A tenth comes first: what is loaded and compiled once is no part of a session. */
@@ -150,7 +155,7 @@ final class DeviceBenchmark {
     devices.forEach(Device::disconnect);
   }
 
-  private void returning(Fleet fleet) throws Exception {
+  private void returning(ServerProcess server, Fleet fleet) throws Exception {
     try (Device publisher = fleet.connect(Greeting.of(""))) {
       for (int sent = 0; sent < messages; sent += WINDOW) {
         Object[] some =
@@ -162,6 +167,7 @@ final class DeviceBenchmark {
         Stream.of(some).forEach(_ -> publisher.expect(Frame.PUBACK));
       }
     }
+    Duration cpu = server.cpuTime();
     long before = System.nanoTime();
     List<Device> devices =
         each(
@@ -174,8 +180,12 @@ final class DeviceBenchmark {
               return device;
             });
     setup.print(
-        "%d sessions that missed %d messages are current after %.1f s; target: 60%n",
-        sessions, messages, (System.nanoTime() - before) / 1e9);
+        "%d sessions that missed %d messages are current after %.1f s, server CPU %d s;"
+            + " target: 60%n",
+        sessions,
+        messages,
+        (System.nanoTime() - before) / 1e9,
+        server.cpuTime().minus(cpu).toSeconds());
     devices.forEach(Device::close);
   }
 
