@@ -21,6 +21,7 @@ import picocli.CommandLine.ScopeType;
       TransactionRulesCommand.class,
       SagaCommand.class,
       StreamsCommand.class,
+      DeviceCommand.class,
       ClusterCommand.class,
       UserCommand.class,
       AclCommand.class,

@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.consuming.Consuming;
+import io.escrowmq.broker.devices.Devices;
 import io.escrowmq.broker.filter.Filters;
 import io.escrowmq.broker.intake.IntakeMessages;
 import io.escrowmq.broker.intake.IntakeMover;
@@ -58,8 +59,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,10 +80,12 @@ final class BrokerParts {
   final Offsets offsets;
   final Operations operations;
   final Engines engines;
+  final Devices devices;
   private final Housekeeping housekeeping;
   private final Rates rates;
-  private final AtomicBoolean closed = new AtomicBoolean();
-  private volatile Registration arrivals = () -> {};
+
+  /** Null once the broker is closed. */
+  private final AtomicReference<@Nullable Registration> arrivals = new AtomicReference<>(() -> {});
 
   /** What applications have the broker do beyond messages. */
   record Engines(SagaEngine sagas, StreamEngine streams) {}
@@ -110,28 +113,24 @@ final class BrokerParts {
                 core.topics(), inlet, encoder, delayed, sendBacks, core.counters()),
             times,
             core.registry().table());
-    sending =
-        new Sending(
-            new Sending.Parts(
-                core.gate(),
-                core.topics(),
-                core.registry().table(),
-                inlet,
-                encoder,
-                core.ids(),
-                delayed,
-                new KeyedMessages(core.storage(), core.background(), inlet, delayed),
-                new RepeatedSends(core.storage(), core.background(), core.ids(), core.counters()),
-                new Transactions(
-                    core.coordinator(), core.gate(), encoder, core.checks(), acknowledged),
-                redelivery,
-                new Replies(core.registry().clients(), encoder, time, core.authority()),
-                core.audit(),
-                core.counters()),
-            time,
-            settings,
-            times,
-            core.coordinator().joint());
+    Sending.Parts ways =
+        new Sending.Parts(
+            core.gate(),
+            core.topics(),
+            core.registry().table(),
+            inlet,
+            encoder,
+            core.ids(),
+            delayed,
+            new KeyedMessages(core.storage(), core.background(), inlet, delayed),
+            new RepeatedSends(core.storage(), core.background(), core.ids(), core.counters()),
+            new Transactions(core.coordinator(), core.gate(), encoder, core.checks(), acknowledged),
+            redelivery,
+            new Replies(core.registry().clients(), encoder, time, core.authority()),
+            core.audit(),
+            core.counters());
+    sending = new Sending(ways, time, settings, times, core.coordinator().joint());
+    devices = new Devices(ways, sending, settings, core.background(), core.authority());
     ReadSide side = readSide(redelivery);
     consuming = consuming(side);
     StartOffsets startOffsets = new StartOffsets(core.storage(), core.topics(), core.offsets());
@@ -205,6 +204,7 @@ final class BrokerParts {
         new LetterDesk(side, core.registry(), inlet, core.audit(), encoder, directory),
         new StoredSagaDesk(engines.sagas(), sagaWorld(), core.settings().transactions().fourEyes()),
         engines.streams().desk(),
+        devices.desk(),
         core.audit(),
         core.counters().flow,
         core.unread(),
@@ -228,12 +228,11 @@ final class BrokerParts {
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
     Registration readers = core.storage().maintenance().readBy(core.unread());
     ArrivalPoll poll = new ArrivalPoll(log, background, this::waitedFor, this::appended);
-    arrivals =
-        () -> {
-          waiting.close();
-          readers.close();
-          poll.close();
-        };
+    arrivals.set(() -> {
+      waiting.close();
+      readers.close();
+      poll.close();
+    });
     if (!core.storage().capabilities().contains(Capability.PUSH_NOTIFICATIONS)) {
       background.workers().execute(poll);
     }
@@ -261,12 +260,14 @@ final class BrokerParts {
     consuming.appended(queue);
     engines.sagas().appended(queue);
     engines.streams().appended(queue);
+    devices.appended(queue);
   }
 
   private Set<QueueId> waitedFor() {
     Set<QueueId> all = new HashSet<>(consuming.waitedFor());
     all.addAll(engines.sagas().waitedFor());
     all.addAll(engines.streams().waitedFor());
+    all.addAll(devices.waitedFor());
     return all;
   }
 
@@ -309,14 +310,15 @@ final class BrokerParts {
 
   /** True for the call that closed it. */
   boolean close() {
-    if (!closed.compareAndSet(false, true)) {
+    Registration listening = arrivals.getAndSet(null);
+    if (listening == null) {
       return false;
     }
     engines.sagas().close();
     core.gate().close();
     engines.streams().close();
     consuming.close();
-    arrivals.close();
+    listening.close();
     housekeeping.close();
     core.clock().close();
     core.delivery().close();

@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.NamedValues;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  * @param transactionDesk what is known about them, and decisions by hand
  * @param messageDesk where single messages are
  * @param sagaDesk sagas, and wishes about them
+ * @param deviceDesk sessions of devices
  * @param auditLog what operators changed
  * @param flow what topics and groups had
  * @param retention what went unread
@@ -34,6 +36,7 @@ public record BrokerOperations(
     MessageDesk messageDesk,
     SagaDesk sagaDesk,
     StreamDesk streamDesk,
+    DeviceDesk deviceDesk,
     AuditLog auditLog,
     Flow flow,
     RetentionReport retention,

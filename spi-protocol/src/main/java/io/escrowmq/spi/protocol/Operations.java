@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
@@ -47,6 +48,11 @@ public interface Operations {
   /** Stream applications, and what operators do about them. */
   default StreamDesk streamDesk() {
     throw new UnsupportedOperationException("this server runs no streams");
+  }
+
+  /** Sessions of devices. */
+  default DeviceDesk deviceDesk() {
+    throw new UnsupportedOperationException("this server has no sessions of devices");
   }
 
   /** What operators changed. */

@@ -30,6 +30,13 @@ Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
           Map.entry("protocol.remoting", Set.of("protocol.net", "spi.protocol", "spi.storage", "stream.coordinator")),
           Map.entry("protocol.grpc", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("protocol.http", Set.of("protocol.net", "spi.protocol", "spi.storage")),
+          Map.entry("device.topics", Set.of("protocol.net", "spi.protocol", "spi.storage")),
+          Map.entry(
+              "protocol.mqtt",
+              Set.of("device.topics", "protocol.net", "spi.protocol", "spi.storage")),
+          Map.entry(
+              "protocol.coap",
+              Set.of("device.topics", "protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("saga.coordinator", Set.of("spi.protocol", "spi.storage")),
           Map.entry("broker", Set.of("saga.coordinator", "spi.protocol", "spi.storage", "stream.coordinator", "tx")),
           Map.entry("node", Set.of("broker", "spi.protocol", "spi.storage", "tx")),
@@ -100,7 +107,9 @@ Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
                   "protocol.remoting",
                   "protocol.grpc",
                   "protocol.http",
+                  "protocol.mqtt",
                   "storage.raft")),
+          Map.entry("org.eclipse.californium", Set.of("protocol.coap")),
           Map.entry(
               "tools.jackson",
               Set.of(

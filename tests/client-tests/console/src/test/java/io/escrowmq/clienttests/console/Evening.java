@@ -3,12 +3,15 @@ package io.escrowmq.clienttests.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Greeting;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Streams;
 import io.escrowmq.streams.Topology;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +80,7 @@ final class Evening implements AutoCloseable {
             "--escrowmq.security.admin-user=" + ADMIN,
             "--escrowmq.security.admin-secret=" + SECRET,
             "--escrowmq.topics.auto-create=true",
+            "--escrowmq.mqtt.port=0",
             "--escrowmq.transactions.check-first=1s",
             "--escrowmq.transactions.check-interval=1s",
             "--escrowmq.transactions.check-max=1"));
@@ -95,6 +99,20 @@ final class Evening implements AutoCloseable {
 
   String console() {
     return server.http() + "/console/";
+  }
+
+  /** A device subscribes and goes away, and a message comes for it. */
+  void deviceLeaves(String clientId) {
+    String[] at = server.endpoint("mqtt").split(":", -1);
+    InetSocketAddress address = new InetSocketAddress(at[0], Integer.parseInt(at[1]));
+    try (Device away = Device.greeting(address, Greeting.of(clientId).durable().as(ADMIN, SECRET));
+        Device other = Device.greeting(address, Greeting.of("").as(ADMIN, SECRET))) {
+      away.welcome();
+      away.subscribe("valves/7/#", 1);
+      away.disconnect();
+      other.welcome();
+      other.publish("valves/7/set", "shut");
+    }
   }
 
   /** Processor time of the server so far. */
