@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.zip.ZipException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -108,6 +109,8 @@ final class ServerJava {
       return manifest != null
           && String.valueOf(manifest.getMainAttributes().getValue("Class-Path"))
               .contains("protocol-mqtt");
+    } catch (ZipException e) {
+      return false; // the same here
     } catch (IOException e) {
       throw new UncheckedIOException("the server's jar " + jar + " cannot be read", e);
     }
