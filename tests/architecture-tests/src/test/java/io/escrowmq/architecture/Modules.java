@@ -17,7 +17,7 @@ final class Modules {
           Map.entry("certificates", Set.of()),
           Map.entry("spi.storage.testkit", Set.of("spi.storage")),
           Map.entry("stream.coordinator", Set.of()),
-Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
+          Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
           Map.entry(
               "spi.protocol.testkit", Set.of("spi.protocol", "spi.storage", "broker", "node")),
           Map.entry("rocksdb.files", Set.of("spi.storage")),
@@ -27,7 +27,9 @@ Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
           Map.entry("storage.raft", Set.of("certificates", "spi.storage", "storage.commitlog")),
           Map.entry("tx", Set.of("spi.protocol", "spi.storage")),
           Map.entry("protocol.net", Set.of("certificates", "spi.protocol", "spi.storage")),
-          Map.entry("protocol.remoting", Set.of("protocol.net", "spi.protocol", "spi.storage", "stream.coordinator")),
+          Map.entry(
+              "protocol.remoting",
+              Set.of("protocol.net", "spi.protocol", "spi.storage", "stream.coordinator")),
           Map.entry("protocol.grpc", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("protocol.http", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("device.topics", Set.of("protocol.net", "spi.protocol", "spi.storage")),
@@ -38,7 +40,10 @@ Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
               "protocol.coap",
               Set.of("device.topics", "protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("saga.coordinator", Set.of("spi.protocol", "spi.storage")),
-          Map.entry("broker", Set.of("saga.coordinator", "spi.protocol", "spi.storage", "stream.coordinator", "tx")),
+          Map.entry(
+              "broker",
+              Set.of(
+                  "saga.coordinator", "spi.protocol", "spi.storage", "stream.coordinator", "tx")),
           Map.entry("node", Set.of("broker", "spi.protocol", "spi.storage", "tx")),
           // What applications have in their databases: the server prints the scripts.
           Map.entry("inbox", Set.of()),
@@ -51,7 +56,16 @@ Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
           Map.entry(
               "server.settings",
               Set.of(
-                  "server.checks", "server.files", "node", "broker", "tx", "spi.protocol", "spi.storage", "stream.coordinator")), Map.entry( "commandline",
+                  "server.checks",
+                  "server.files",
+                  "node",
+                  "broker",
+                  "tx",
+                  "spi.protocol",
+                  "spi.storage",
+                  "stream.coordinator")),
+          Map.entry(
+              "commandline",
               Set.of(
                   "certificates",
                   "server.files",
@@ -82,7 +96,13 @@ Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
                   "commandline",
                   "server.checks",
                   "server.files",
-                  "server.settings", "node", "broker", "tx", "spi.protocol", "spi.storage", "stream.coordinator")));
+                  "server.settings",
+                  "node",
+                  "broker",
+                  "tx",
+                  "spi.protocol",
+                  "spi.storage",
+                  "stream.coordinator")));
 
   /**
    * Packages of libraries that only some modules may touch, with the package tails of those

@@ -73,7 +73,13 @@ class DiskPressureTest {
     assertThatThrownBy(this::append)
         .isInstanceOf(StorageException.Full.class)
         .hasMessageContaining("90 %");
-    assertThatThrownBy(() -> write(WriteBatch.of(new Mutation.Put(WriteBatch.STATE_TABLE, Bytes.utf8("count"), Bytes.utf8("7")))), "state of streams")
+    assertThatThrownBy(
+            () ->
+                write(
+                    WriteBatch.of(
+                        new Mutation.Put(
+                            WriteBatch.STATE_TABLE, Bytes.utf8("count"), Bytes.utf8("7")))),
+            "state of streams")
         .isInstanceOf(StorageException.Full.class);
     awaitState(State.FULL);
     putRow();

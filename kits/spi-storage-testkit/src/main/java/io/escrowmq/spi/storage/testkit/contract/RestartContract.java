@@ -1,12 +1,10 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
-import java.util.ArrayList;
-import io.escrowmq.spi.storage.Capability;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
@@ -23,6 +21,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.StorageFixture;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +46,8 @@ public abstract class RestartContract extends StorageContract {
     await(storage().write(new WriteBatch(mutations, Optional.empty(), false, large)));
     fixture().reopen();
     assertThat(texts(ORDERS)).hasSize(pairs).endsWith("m" + (pairs - 1));
-    assertThat(storage().tables().scan(TABLE, Bytes.EMPTY, Optional.empty(), pairs + 1)).hasSize(pairs);
+    assertThat(storage().tables().scan(TABLE, Bytes.EMPTY, Optional.empty(), pairs + 1))
+        .hasSize(pairs);
   }
 
   @Test

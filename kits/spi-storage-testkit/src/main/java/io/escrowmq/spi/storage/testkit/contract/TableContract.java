@@ -1,9 +1,5 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.Bytes;
@@ -16,6 +12,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tables: ordered byte strings with versions that never repeat. */
@@ -39,7 +38,9 @@ public abstract class TableContract extends StorageContract {
     apply(putOf("k1", "a"), putOf("k2", "b"), putOf("k600", "c"), putOf("other", "d"));
     List<Bytes> keys = IntStream.rangeClosed(0, 600).mapToObj(it -> Bytes.utf8("k" + it)).toList();
     assertThat(storage().tables().getAll(TABLE, keys))
-        .isEqualTo(Stream.of("k1", "k2", "k600").collect(Collectors.toMap(Bytes::utf8, key -> get(key).orElseThrow())));
+        .isEqualTo(
+            Stream.of("k1", "k2", "k600")
+                .collect(Collectors.toMap(Bytes::utf8, key -> get(key).orElseThrow())));
     assertThat(storage().tables().getAll(TABLE, List.of())).isEmpty();
     assertThat(storage().tables().getAll("unknown-table", keys.subList(0, 3))).isEmpty();
   }
