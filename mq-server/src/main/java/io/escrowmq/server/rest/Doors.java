@@ -51,7 +51,7 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
 
   /** Whether a consumer group is that of a stream application; whoever sees the group may know. */
   boolean isStreamApplication(String group) {
-    return broker().streams().plan(group).isPresent();
+    return !broker().streams().inputs(group).isEmpty();
   }
 
   private BrokerServices broker() {
