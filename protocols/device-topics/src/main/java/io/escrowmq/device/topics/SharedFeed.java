@@ -41,6 +41,10 @@ final class SharedFeed {
 
   private static final Logger LOG = LoggerFactory.getLogger(SharedFeed.class);
   private static final int MOST_AT_ONCE = 32;
+
+  /** Of one answer; further messages are kept as their addresses. */
+  private static final int MOST_KEPT_BYTES = 16 << 10;
+
   private static final long LEASE_MS = 60_000;
   private static final long WAIT_MS = 20_000;
   private static final long PAUSE_MS = 500;
@@ -55,7 +59,12 @@ final class SharedFeed {
   private final List<Delivery> finished = new ArrayList<>();
   private boolean asking;
 
-  private record Leased(Message message, Delivery delivery) {}
+  /**
+   * A message that waits for the client to have room.
+   *
+   * @param message null if it is read again then: a client that does not read must not keep memory
+   */
+  private record Leased(@Nullable Message message, String path, long position, Delivery delivery) {}
 
   /** The session as the broker sees it. */
   private record Member(Peer peer, String group, AtomicBoolean open) implements ClientConnection {
@@ -117,7 +126,7 @@ final class SharedFeed {
     Session session = subscribed.session;
     Filter filter = subscribed.filter;
     Delivery delivery = leased.delivery();
-    String path = DevicePaths.pathOf(leased.message()).orElseThrow();
+    String path = leased.path();
     unfinished.add(delivery);
     if (!deliveries.mayRead(session, path)) {
       // To pass it over would lose it for the members that may have it.
@@ -130,8 +139,12 @@ final class SharedFeed {
           unfinished.remove(delivery);
           finished.add(delivery);
         };
-    Published message = StoredForm.of(leased.message(), path);
-    if (deliveries.isExpired(message)) {
+    Published message =
+        Optional.ofNullable(leased.message())
+            .or(() -> stored(leased.position()))
+            .map(it -> StoredForm.of(it, path))
+            .orElse(null);
+    if (message == null || deliveries.isExpired(message)) {
       done.run();
       return;
     }
@@ -146,6 +159,11 @@ final class SharedFeed {
       // It comes again when its lease is over, and ends as a dead letter if no member takes it.
       unfinished.remove(delivery);
     }
+  }
+
+  /** Blocks. */
+  private Optional<Message> stored(long position) {
+    return world.services().broker().as(member.peer().caller()).offsets().at(position);
   }
 
   private void ask(int most) {
@@ -182,13 +200,20 @@ final class SharedFeed {
         throw Refusals.notServing("too many consumers wait for messages");
       }
       PopLease lease = answer.lease();
-      return answer.messages().stream()
-          .map(it ->
-              new Leased(
-                  it.copy(),
-                  new Delivery(
-                      it.queueId(), it.queueOffset(), lease.popTimeMs(), lease.generation())))
-          .toList();
+      List<Leased> all = new ArrayList<>();
+      long bytes = 0;
+      for (Message it : answer.messages()) {
+        bytes += it.size();
+        Delivery delivery =
+            new Delivery(it.queueId(), it.queueOffset(), lease.popTimeMs(), lease.generation());
+        all.add(
+            new Leased(
+                bytes <= MOST_KEPT_BYTES ? it.copy() : null,
+                DevicePaths.pathOf(it).orElseThrow(),
+                it.position(),
+                delivery));
+      }
+      return all;
     }
   }
 

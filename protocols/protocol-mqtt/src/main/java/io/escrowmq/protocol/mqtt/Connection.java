@@ -119,7 +119,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (ended) {
       backlog.clear();
     }
+    if (backlog.isEmpty() && !channel.config().isAutoRead()) {
+      Optional.ofNullable(channel.pipeline().get(Intake.class)).ifPresent(Intake::caughtUp);
+    }
     channel.config().setAutoRead(backlog.isEmpty());
+  }
+
+  boolean hasBacklog() {
+    return !backlog.isEmpty();
   }
 
   private boolean hasRoomFor(Packet packet) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the bytes that have come and are no packet yet, wherever they are: in a record of TLS, a
- * frame of a WebSocket, or the decoder.
+ * frame of a WebSocket, or the decoder. Packets that wait for their turn count too.
  */
 final class Intake extends ChannelInboundHandlerAdapter {
 
@@ -25,6 +25,9 @@ final class Intake extends ChannelInboundHandlerAdapter {
   private final Connection connection;
   private FrameMemory.@Nullable Share share;
   private long unfinished;
+
+  /** Of packets that are whole, and wait for their turn. */
+  private long waiting;
 
   Intake(
       MqttNode node,
@@ -49,19 +52,28 @@ final class Intake extends ChannelInboundHandlerAdapter {
       share = memory.share(client.address.getAddress(), client::isKnown);
     }
     if (decoder.packets() != packets) {
+      waiting = connection.hasBacklog() ? waiting + unfinished - decoder.unfinishedBytes() : 0;
       unfinished = decoder.unfinishedBytes();
-      share.keep(unfinished);
+      share.keep(unfinished + waiting);
     }
     if (!client.isKnown() && unfinished > MOST_OF_A_STRANGER) {
       connection.violated(
           new Violation(Reason.PACKET_TOO_LARGE, unfinished + " bytes have come, and no CONNECT"));
-    } else if (context.channel().isActive() && !share.hold(unfinished)) {
+    } else if (context.channel().isActive() && !share.hold(unfinished + waiting)) {
       connection.violated(
           new Violation(
               Reason.BUSY,
               "there is no memory for a long packet now ("
                   + MqttSettings.PREFIX
                   + ".max-unfinished-size)"));
+    }
+  }
+
+  /** No packet waits any more. */
+  void caughtUp() {
+    if (waiting > 0 && share != null) {
+      waiting = 0;
+      share.keep(unfinished);
     }
   }
 

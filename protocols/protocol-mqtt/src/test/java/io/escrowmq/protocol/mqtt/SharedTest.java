@@ -56,6 +56,19 @@ final class SharedTest extends WithServer {
   }
 
   @Test
+  void longMessagesAreReadAgainWhenTheirTurnComesAlsoAfterAnotherMemberLeftThem() {
+    String body = "x".repeat(40_000);
+    server.device().publish("bulky/7", body);
+    Device first = member("bulky-1", "$share/g/bulky/#");
+    assertThat(first.next().text()).isEqualTo(body);
+    Device second = member("bulky-2", "$share/g/bulky/#").patience(Duration.ofSeconds(40));
+
+    first.hangUp();
+
+    assertThat(second.take().text()).isEqualTo(body);
+  }
+
+  @Test
   void whatAMemberRefusesIsFinished() {
     server.device().publish("spurned", "x");
     Device device = member("spurned", "$share/g/spurned/#");
