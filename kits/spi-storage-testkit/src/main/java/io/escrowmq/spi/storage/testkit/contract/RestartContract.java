@@ -44,7 +44,9 @@ public abstract class RestartContract extends StorageContract {
       mutations.addAll(List.of(appendOf(ORDERS, "m" + i), putOf("k" + i, "v")));
     }
     await(storage().write(new WriteBatch(mutations, Optional.empty(), false, large)));
-    fixture().reopen();
+    if (engine().persistent()) {
+      fixture().reopen();
+    }
     assertThat(texts(ORDERS)).hasSize(pairs).endsWith("m" + (pairs - 1));
     assertThat(storage().tables().scan(TABLE, Bytes.EMPTY, Optional.empty(), pairs + 1))
         .hasSize(pairs);
