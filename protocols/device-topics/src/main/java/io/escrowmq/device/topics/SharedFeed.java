@@ -16,6 +16,7 @@ import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.access.PathRights;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.Message;
 import java.net.InetSocketAddress;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,7 @@ final class SharedFeed {
   private final Set<Delivery> unfinished = new LinkedHashSet<>();
   private final List<Delivery> finished = new ArrayList<>();
   private boolean asking;
+  private boolean refused;
 
   /**
    * A message that waits for the client to have room.
@@ -67,7 +70,9 @@ final class SharedFeed {
   private record Leased(@Nullable Message message, String path, long position, Delivery delivery) {}
 
   /** The session as the broker sees it. */
-  private record Member(Peer peer, String group, AtomicBoolean open) implements ClientConnection {
+  private record Member(
+      Peer peer, String group, String paths, PathRights rights, AtomicBoolean open)
+      implements ClientConnection {
 
     @Override
     public String id() {
@@ -84,9 +89,10 @@ final class SharedFeed {
       return "device";
     }
 
+    /** A question that waits ends without messages once the user has lost a right. */
     @Override
     public boolean isOpen() {
-      return open.get();
+      return open.get() && rights.mayShare(peer.caller(), paths, group);
     }
 
     @Override
@@ -106,7 +112,9 @@ final class SharedFeed {
     this.world = world;
     this.deliveries = deliveries;
     this.popping = world.services().broker().as(peer.caller()).consuming().popping();
-    this.member = new Member(peer, subscribed.filter.group(), new AtomicBoolean(true));
+    Filter filter = subscribed.filter;
+    this.member =
+        new Member(peer, filter.group(), filter.paths(), world.rights(), new AtomicBoolean(true));
   }
 
   /** Does what there is room for; false once there will never be anything to do. */
@@ -116,10 +124,10 @@ final class SharedFeed {
       deliver(waiting.removeFirst());
     }
     settle(List.of());
-    if (member.isOpen() && !asking && waiting.isEmpty() && session.hasRoom()) {
+    if (member.open().get() && !asking && waiting.isEmpty() && session.hasRoom()) {
       ask(Math.min(MOST_AT_ONCE, session.identity.window() - session.flights.size()));
     }
-    return member.isOpen() || !unfinished.isEmpty();
+    return member.open().get() || !unfinished.isEmpty();
   }
 
   private void deliver(Leased leased) {
@@ -127,13 +135,12 @@ final class SharedFeed {
     Filter filter = subscribed.filter;
     Delivery delivery = leased.delivery();
     String path = leased.path();
-    unfinished.add(delivery);
     if (!deliveries.mayRead(session, path)) {
-      // To pass it over would lose it for the members that may have it.
-      session.dismiss(
-          Link.Ending.NOT_AUTHORIZED, "the user may not Sub all that " + filter.text() + " brings");
+      // The right has just ended. To pass it over would lose it for the members that may have it.
+      settle(List.of(delivery));
       return;
     }
+    unfinished.add(delivery);
     Runnable done =
         () -> {
           unfinished.remove(delivery);
@@ -189,9 +196,15 @@ final class SharedFeed {
             false,
             "");
     var _ =
-        CompletableFuture.supplyAsync(() -> popping.pop(request), world.blocking())
+        CompletableFuture.supplyAsync(() -> pop(request), world.blocking())
             .thenCompose(answer -> answer.thenApply(SharedFeed::leased))
             .whenCompleteAsync(this::answered, world.mailbox());
+  }
+
+  /** What a member takes and may not have uses up attempts, and ends as a dead letter. Blocks. */
+  private CompletionStage<PopAnswer> pop(PopRequest request) {
+    world.rights().requireToShare(member.peer().caller(), member.paths(), member.group());
+    return popping.pop(request);
   }
 
   private static List<Leased> leased(PopAnswer answer) {
@@ -219,26 +232,32 @@ final class SharedFeed {
 
   private void answered(List<Leased> messages, @Nullable Throwable failure) {
     if (failure == null) {
+      refused = false;
       waiting.addAll(messages);
       askAgain();
       return;
     }
     BrokerException refusal = Refusals.of(failure);
-    if (!Refusals.isFinal(refusal) || refusal.code() == ErrorCode.TOPIC_NOT_FOUND) {
+    boolean forbidden = refusal.code() == ErrorCode.NO_PERMISSION;
+    if (forbidden && !refused) {
+      refused = true;
+      LOG.info(
+          "Client {} gets nothing of group {} for now: {}",
+          subscribed.session.identity.key(),
+          member.group(),
+          refusal.describe());
+    }
+    if (forbidden || !Refusals.isFinal(refusal) || refusal.code() == ErrorCode.TOPIC_NOT_FOUND) {
       CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, world.mailbox())
           .execute(this::askAgain);
-    } else if (member.isOpen()) {
-      subscribed.session.dismiss(
-          refusal.code() == ErrorCode.NO_PERMISSION
-              ? Link.Ending.NOT_AUTHORIZED
-              : Link.Ending.FAILED,
-          refusal.describe());
+    } else if (member.open().get()) {
+      subscribed.session.dismiss(Link.Ending.FAILED, refusal.describe());
     }
   }
 
   private void askAgain() {
     asking = false;
-    if (member.isOpen()) {
+    if (member.open().get()) {
       subscribed.session.wake();
     } else {
       close(false);

@@ -5,10 +5,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
-import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Caller;
-import io.escrowmq.spi.protocol.security.Need;
-import io.escrowmq.spi.protocol.security.Resource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,18 +41,11 @@ record Vetting(World world, Optional<DeviceCluster> others) {
   }
 
   private void requireRights(Caller caller, Filter filter) {
-    if (!filter.isShared()) {
+    if (filter.isShared()) {
+      world.rights().requireToShare(caller, filter.paths(), filter.group());
+    } else {
       world.rights().requireToSubscribe(caller, filter.text());
-      return;
     }
-    world
-        .services()
-        .broker()
-        .as(caller)
-        .authority()
-        .require(
-            new Need(Resource.topic(DevicePaths.topicOf(filter.paths())), Action.SUB),
-            new Need(Resource.group(filter.group()), Action.SUB));
   }
 
   /** Devices read one broker. Blocks. */

@@ -75,12 +75,15 @@ record Groups(CoapNode node) {
     Query query = Query.of(exchange.getRequest().getOptions().getUriQuery(), List.of(WAIT, LEASE));
     long waitMs = query.milliseconds(WAIT, 0, 0, LONGEST_WAIT_SECONDS);
     long leaseMs = query.milliseconds(LEASE, USUAL_LEASE_SECONDS, 1, LONGEST_LEASE_SECONDS);
-    String topic = DevicePaths.topicOf(Paths.of(levels.subList(1, 2)));
+    String level = Paths.of(levels.subList(1, 2));
+    String group = DevicePaths.name(levels.getFirst());
+    // Before a message is taken: one that the client may not have would use up an attempt.
+    node.topics().rights().requireToShare(peer.caller(), level + "/" + DevicePaths.ALL, group);
     PopRequest request =
         new PopRequest(
             new Member(peer, node.requests()),
-            DevicePaths.name(levels.getFirst()),
-            topic,
+            group,
+            DevicePaths.topicOf(level),
             PopRequest.ANY_QUEUE,
             QueueStride.ALL,
             1,

@@ -239,6 +239,27 @@ final class RoutesTest {
     }
   }
 
+  private static PolicyEntry toSub(String resources, PolicyEntry.Decision decision) {
+    return new PolicyEntry(
+        ResourcePattern.parse(resources).orElseThrow(), Set.of(Action.SUB), List.of(), decision);
+  }
+
+  @Test
+  void whoIsDeniedAPathTakesNothingFromAGroup() throws Exception {
+    try (CoapFixture own = new CoapFixture(true)) {
+      Authority authority = own.broker.authority();
+      authority.users().create(new User("picky", new Secret("its own secret"), User.Type.NORMAL, User.Status.ENABLED));
+      List<PolicyEntry> entries = List.of(toSub("*", PolicyEntry.Decision.ALLOW), toSub("Topic:jobs/vault", PolicyEntry.Decision.DENY));
+      authority.acls().put(new Acl("picky", entries, List.of()));
+      Sensor ann = own.closing(new Sensor(own.address(), Optional.of(CoapFixture.ANN)));
+      Sensor picky = own.closing(new Sensor(own.address(), Optional.of(new Login("picky", "its own secret"))));
+      ann.ask(POST, "t/jobs/vault", "secret");
+
+      assertThat(said(picky.ask(POST, "g/crew/jobs", ""))).startsWith("4.03");
+      assertThat(ann.ask(POST, "g/crew/jobs", "").getPayloadString()).isEqualTo("secret");
+    }
+  }
+
   @Test
   void itIsOffUnlessWantedAndProtectedWhereUsersLogIn() {
     CoapProtocolProvider provider = new CoapProtocolProvider();

@@ -154,4 +154,48 @@ final class RightsTest extends WithServer {
                 .text())
         .isEqualTo("meanwhile");
   }
+
+  @Test
+  void aMemberOfAGroupNeedsAllThatItsFilterCanBring() {
+    allow(
+        "picky",
+        "ALLOW Sub Group:*",
+        "ALLOW Sub Topic:mixed",
+        "DENY Sub Topic:mixed/vault",
+        "ALLOW Sub Topic:mixed/vault/open",
+        "DENY Sub Topic:mixed/7/key*");
+    Device device = as("picky", Greeting.of(""));
+
+    assertThat(
+            Stream.of("#", "+", "+/temp", "7/+", "7/#", "7/keys", "vault/+")
+                .map(it -> device.subscribe("$share/picky/mixed/" + it, 1).code()))
+        .containsOnly(0x87);
+    assertThat(
+            Stream.of("8/#", "7/temp", "vaults/#", "vault/open/#", "+/open")
+                .map(it -> device.subscribe("$share/picky/mixed/" + it, 1).code()))
+        .containsOnly(1);
+  }
+
+  @Test
+  void aMemberThatIsDeniedAPathLaterLeavesTheMessagesToOthersUntilItMayAgain() {
+    allow("member", "ALLOW Sub Group:crew", "ALLOW Sub Topic:jobs");
+    Device ann = as("ann", Greeting.of(""));
+    ann.publish("jobs/open", "before");
+    Device member = as("member", Greeting.of("member").durable());
+    member.subscribe("$share/crew/jobs/#", 1);
+    assertThat(member.take().text()).isEqualTo("before");
+
+    allow("member", "ALLOW Sub Group:crew", "ALLOW Sub Topic:jobs", "DENY Sub Topic:jobs/vault");
+    ann.publish("jobs/vault", "secret");
+    ann.publish("jobs/open", "behind it");
+    Device other = as("ann", Greeting.of(""));
+    other.subscribe("$share/crew/jobs/#", 1);
+
+    assertThat(take(other, 2)).containsExactlyInAnyOrder("secret", "behind it");
+    other.disconnect();
+    member.ping();
+    allow("member", "ALLOW Sub Group:crew", "ALLOW Sub Topic:jobs");
+    ann.publish("jobs/vault", "allowed again");
+    assertThat(member.take().text()).isEqualTo("allowed again");
+  }
 }

@@ -6,7 +6,13 @@ import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Need;
+import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.protocol.security.ResourcePattern;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * What callers may do with the paths of devices, as of now. Everything is allowed where nobody is
@@ -64,5 +70,61 @@ public final class PathRights {
         .now(nobody.authority())
         .filter(user -> user.refusal(need, caller.address()).isEmpty())
         .isPresent();
+  }
+
+  /**
+   * Refuses who may not be a member of a group that gets what a filter wants of one topic. A member
+   * cannot pass a message over, so it needs the group, the topic, and every path of the filter.
+   */
+  public void requireToShare(Caller caller, String filter, String group) {
+    if (nobody.authority().enforced()) {
+      Access access = nobody.of(caller);
+      Optional<String> refusal = refusalToShare(access.user(), caller.address(), filter, group);
+      if (refusal.isPresent()) {
+        throw access.refused(refusal.get());
+      }
+    }
+  }
+
+  /** False where {@link #requireToShare} refuses. */
+  public boolean mayShare(Caller caller, String filter, String group) {
+    return !nobody.authority().enforced()
+        || caller
+            .now(nobody.authority())
+            .filter(user -> refusalToShare(user, caller.address(), filter, group).isEmpty())
+            .isPresent();
+  }
+
+  private static Optional<String> refusalToShare(
+      Principal user, InetAddress from, String filter, String group) {
+    String topic = DevicePaths.topicOf(filter);
+    return user.refusal(new Need(Resource.topic(topic), Access.SUB), from)
+        .or(() -> user.refusal(new Need(Resource.group(group), Access.SUB), from))
+        .or(() ->
+            user.deniedTopics().stream()
+                .filter(denied -> denied.name().startsWith(topic + "/"))
+                .map(denied -> DevicePaths.resourceOf(nearest(filter, denied)))
+                .flatMap(path -> user.refusal(new Need(path, Access.SUB), from).stream())
+                .findFirst()
+                .map(why -> why + ". A member of a group needs every path that it may be given"));
+  }
+
+  /**
+   * The filter with its wildcards filled in from a pattern: if the pattern keeps a user from any of
+   * the filter's paths, then from this one. A + that remains is a text that no entry names.
+   */
+  private static String nearest(String filter, ResourcePattern pattern) {
+    boolean open = pattern.match() == ResourcePattern.Match.PREFIXED;
+    List<String> named = DevicePaths.levels(pattern.name() + (open ? DevicePaths.ONE : ""));
+    List<String> path = new ArrayList<>();
+    for (String level : DevicePaths.levels(filter)) {
+      List<String> rest = named.subList(Math.min(path.size(), named.size()), named.size());
+      if (level.equals(DevicePaths.ALL)) {
+        path.addAll(rest);
+      } else {
+        path.add(level.equals(DevicePaths.ONE) && !rest.isEmpty() ? rest.getFirst() : level);
+      }
+    }
+    return String.join("/", path);
   }
 }

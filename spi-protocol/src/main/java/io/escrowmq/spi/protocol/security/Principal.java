@@ -145,10 +145,18 @@ public final class Principal {
 
   /** Whether an entry of its list denies anything about topics. */
   public boolean isDeniedTopics() {
-    return !superUser()
-        && Stream.concat(acl.custom().stream(), acl.defaults().stream())
+    return !deniedTopics().isEmpty();
+  }
+
+  /** What those entries are about, whatever they deny and from where. */
+  public List<ResourcePattern> deniedTopics() {
+    return superUser()
+        ? List.of()
+        : Stream.concat(acl.custom().stream(), acl.defaults().stream())
             .filter(entry -> entry.decision() == Decision.DENY)
-            .anyMatch(entry -> entry.resources().isAbout(ResourceType.TOPIC));
+            .map(PolicyEntry::resources)
+            .filter(resources -> resources.isAbout(ResourceType.TOPIC))
+            .toList();
   }
 
   /**
