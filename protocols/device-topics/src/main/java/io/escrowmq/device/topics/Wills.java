@@ -4,6 +4,8 @@ import io.escrowmq.device.topics.rows.DeviceTable;
 import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.device.topics.rows.WillRow;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.storage.Bytes;
@@ -64,7 +66,9 @@ final class Wills {
     SessionKey key = hello.peer().key();
     Bytes row = Bytes.wrap(key.below(world.random().number()).toArray());
     long delaySeconds = Math.min(will.delaySeconds(), hello.expirySeconds());
-    WillRow value = new WillRow(hello.peer().address().getAddress(), delaySeconds, will.message());
+    long login = hello.peer().caller().user().map(it -> WillRow.loginOf(it, row)).orElse(0L);
+    WillRow value =
+        new WillRow(hello.peer().address().getAddress(), login, delaySeconds, will.message());
     world.journal().put(DeviceTable.WILLS, row, value.value());
     bySession
         .computeIfAbsent(key, _ -> new ArrayList<>(1))
@@ -155,11 +159,9 @@ final class Wills {
           .get(table, will.row)
           .ifPresent(row -> {
             WillRow stored = WillRow.of(row.value());
-            Optional<Principal> user =
-                world.services().broker().authority().principal(will.session.user());
             Peer peer =
                 new Peer(
-                    new Caller(user, stored.from(), _ -> {}),
+                    new Caller(user(will, stored), stored.from(), _ -> {}),
                     will.session.clientId(),
                     new InetSocketAddress(stored.from(), 0));
             List<Mutation> once =
@@ -174,6 +176,26 @@ final class Wills {
     } catch (BrokerException e) {
       published(will, e);
     }
+  }
+
+  /**
+   * Who left it; empty where nobody logs in.
+   *
+   * @throws BrokerException if the client could not log in in the same way now
+   */
+  private Optional<Principal> user(Pending will, WillRow stored) {
+    Authority authority = world.services().broker().authority();
+    Optional<Principal> user =
+        authority
+            .principal(will.session.user())
+            .filter(it -> WillRow.loginOf(it, will.row) == stored.login());
+    if (user.isEmpty() && authority.enforced()) {
+      throw new BrokerException(
+          ErrorCode.NO_PERMISSION,
+          "its user was deleted or disabled, or has another secret",
+          "The client leaves a new will when it connects again.");
+    }
+    return user;
   }
 
   private void published(Pending will, @Nullable Throwable failure) {

@@ -12,6 +12,10 @@ import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.device.topics.rows.SessionRow;
 import io.escrowmq.device.topics.rows.WillRow;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.security.Acl;
+import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
@@ -101,12 +105,20 @@ final class FormatTest {
 
   @Test
   void will() {
-    WillRow row = new WillRow(InetAddress.ofLiteral("10.0.0.7"), 30, MESSAGE);
+    WillRow row = new WillRow(InetAddress.ofLiteral("10.0.0.7"), 9, 30, MESSAGE);
     Bytes bytes =
-        hex("01 00040a000007 0000001e 0003612f62 000107 01 fd 0000000000000000" + ENVELOPE);
+        hex("01 00040a000007 0000000000000009 0000001e 0003612f62 000107 01 fd 0000000000000000" + ENVELOPE);
 
     assertThat(row.value()).isEqualTo(bytes);
     assertThat(WillRow.of(bytes)).isEqualTo(row);
+  }
+
+  @Test
+  void loginOfAWill() {
+    User user = new User("u", new Secret("secret"), User.Type.NORMAL, User.Status.ENABLED);
+    Principal principal = new Principal(user, new Acl("u", List.of(), List.of()));
+
+    assertThat(WillRow.loginOf(principal, Bytes.utf8("key"))).isEqualTo(0x96DE09A0F8699191L);
   }
 
   @Test

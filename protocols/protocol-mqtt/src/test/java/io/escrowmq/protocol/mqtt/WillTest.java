@@ -7,6 +7,9 @@ import io.escrowmq.dev.mqtt.Device;
 import io.escrowmq.dev.mqtt.Frame;
 import io.escrowmq.dev.mqtt.Greeting;
 import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.protocol.security.Users;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -127,6 +130,43 @@ final class WillTest extends WithServer {
       assertThat(watcher.take().text()).isEqualTo("stayed away");
       await().until(() -> own.rows("device-wills") == 0);
       assertThat(own.stored("w")).hasSize(1);
+    }
+  }
+
+  private static User user(String name, String secret) {
+    return new User(name, new Secret(secret), User.Type.SUPER, User.Status.ENABLED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itEndsWithTheLoginThatLeftIt(boolean crash) throws Exception {
+    try (MqttFixture own = MqttFixture.withUsers()) {
+      Users users = own.broker.authority().users();
+      for (String name : List.of("kept", "rotated", "deleted", "replaced")) {
+        users.create(user(name, "the first secret"));
+        own.connect(
+                Greeting.of(name)
+                    .durable()
+                    .as(name, "the first secret")
+                    .will("w/" + name, name, false, WILL_DELAY, 500L))
+            .hangUp();
+      }
+      if (crash) {
+        own.crash();
+      }
+      Device watcher = own.connect(Greeting.of("").as("ann", "secret-of-ann"));
+      watcher.subscribe("w/#", 1);
+
+      users.change(user("rotated", "another secret"));
+      users.delete("deleted");
+      users.delete("replaced");
+      users.create(user("replaced", "another secret"));
+      own.later(Duration.ofSeconds(1000));
+
+      await().until(() -> own.rows("device-wills") == 0);
+      assertThat(own.stored("w")).hasSize(1);
+      assertThat(watcher.take().text()).isEqualTo("kept");
+      assertThat(own.figure("wills-refused-total")).isEqualTo(3);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.escrowmq.device.topics.messages.Envelope;
 import io.escrowmq.device.topics.messages.FieldReader;
 import io.escrowmq.device.topics.messages.FieldWriter;
 import io.escrowmq.device.topics.messages.Publication;
+import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.storage.Bytes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,18 +14,24 @@ import java.nio.ByteBuffer;
  * What is sent for a client that vanishes.
  *
  * @param from the client's address, for its rights
+ * @param login tells the secret with which it had logged in from others; 0 if it had none
  * @param delaySeconds how long after the connection's end
  */
-public record WillRow(InetAddress from, long delaySeconds, Publication message) {
+public record WillRow(InetAddress from, long login, long delaySeconds, Publication message) {
 
   private static final int FORMAT = 1;
+
+  /** The {@link #login} of a user, for the row with this key. */
+  public static long loginOf(Principal user, Bytes key) {
+    return ByteBuffer.wrap(user.keyed("HmacSHA256").doFinal(key.toArray())).getLong();
+  }
 
   /** The value of its row. */
   public Bytes value() {
     byte[] payload = new byte[message.payload().remaining()];
     message.payload().duplicate().get(payload);
     FieldWriter out = new FieldWriter().number(FORMAT, 1).binary(from.getAddress());
-    out.number(delaySeconds, 4).text(message.path()).binary(payload);
+    out.number(login, 8).number(delaySeconds, 4).text(message.path()).binary(payload);
     return Bytes.wrap(
         new Envelope(message.qos(), message.retain(), 0, message.extras()).write(out).toArray());
   }
@@ -34,12 +41,14 @@ public record WillRow(InetAddress from, long delaySeconds, Publication message) 
     FieldReader in = new FieldReader(value.toArray());
     DeviceTable.WILLS.requireFormat(in.small(1), FORMAT);
     InetAddress from = address(in.binary());
+    long login = in.number(8);
     long delaySeconds = in.number(4);
     String path = in.text();
     ByteBuffer payload = ByteBuffer.wrap(in.binary());
     Envelope rest = Envelope.read(in);
     return new WillRow(
         from,
+        login,
         delaySeconds,
         new Publication(path, payload, rest.qos(), rest.retain(), rest.extras()));
   }
