@@ -226,7 +226,7 @@ final class Deliveries {
   private Optional<Outgoing> again(Session session, SessionRow.Unfinished flight) {
     Optional<Published> found =
         switch (flight.source()) {
-          case SessionRow.OfPath it -> retained(it.path());
+          case SessionRow.OfPath it -> unchanged(it);
           case SessionRow.InQueue it -> stored(session, it);
         };
     return found
@@ -241,6 +241,16 @@ final class Deliveries {
                 flight.packetId(),
                 true))
         .filter(session.link::takes);
+  }
+
+  /** One that has replaced it is no repetition, and comes from its queue. */
+  private Optional<Published> unchanged(SessionRow.OfPath sent) {
+    return world
+        .services()
+        .retained()
+        .find(sent.path())
+        .filter(it -> SessionRow.OfPath.of(sent.path(), it).equals(sent))
+        .map(it -> StoredForm.of(it, sent.path()));
   }
 
   private Optional<Published> stored(Session session, SessionRow.InQueue place) {
@@ -277,10 +287,7 @@ final class Deliveries {
         if (!session.hasRoom()) {
           return;
         }
-        retained(path)
-            .filter(it -> !comesLive(it, subscribed))
-            .ifPresent(
-                it -> deliver(session, it, List.of(filter), new SessionRow.OfPath(path), false));
+        world.services().retained().find(path).ifPresent(it -> greetWith(subscribed, path, it));
       }
       subscribed.retainedAfter = path;
     }
@@ -289,6 +296,14 @@ final class Deliveries {
       subscribed.sinceMs = 0;
     } else {
       session.wake();
+    }
+  }
+
+  private void greetWith(Subscribed subscribed, String path, Message retained) {
+    Published message = StoredForm.of(retained, path);
+    if (!comesLive(message, subscribed)) {
+      SessionRow.OfPath source = SessionRow.OfPath.of(path, retained);
+      deliver(subscribed.session, message, List.of(subscribed.filter), source, false);
     }
   }
 

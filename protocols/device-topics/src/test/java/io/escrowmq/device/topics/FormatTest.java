@@ -65,7 +65,7 @@ final class FormatTest {
                 new SessionRow.Unfinished(
                     258, 2, false, true, List.of(), new SessionRow.InQueue(QUEUE, 6)),
                 new SessionRow.Unfinished(
-                    259, 1, true, false, List.of(9), new SessionRow.OfPath("a/b"))));
+                    259, 1, true, false, List.of(9), new SessionRow.OfPath("a/b", 10))));
     Bytes bytes =
         hex(
             """
@@ -74,7 +74,7 @@ final class FormatTest {
             00000001 000161 00000001 00000000 0000000000000003
             00000001 000161 00000001 00000002 0000000000000007
             0002 0102 0a 0000 000161 00000002 0000000000000006
-                 0103 15 0001 00000009 0003612f62
+                 0103 15 0001 00000009 0003612f62 000000000000000a
             """);
 
     assertThat(row.value()).isEqualTo(bytes);
@@ -107,7 +107,9 @@ final class FormatTest {
   void will() {
     WillRow row = new WillRow(InetAddress.ofLiteral("10.0.0.7"), 9, 30, MESSAGE);
     Bytes bytes =
-        hex("01 00040a000007 0000000000000009 0000001e 0003612f62 000107 01 fd 0000000000000000" + ENVELOPE);
+        hex(
+            "01 00040a000007 0000000000000009 0000001e 0003612f62 000107 01 fd 0000000000000000"
+                + ENVELOPE);
 
     assertThat(row.value()).isEqualTo(bytes);
     assertThat(WillRow.of(bytes)).isEqualTo(row);

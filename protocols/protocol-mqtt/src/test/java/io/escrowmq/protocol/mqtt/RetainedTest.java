@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.escrowmq.dev.mqtt.Device;
 import io.escrowmq.dev.mqtt.Frame;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,5 +129,34 @@ final class RetainedTest extends WithServer {
       assertThat(greeting.text()).isEqualTo("lasting");
       assertThat((Long) greeting.property(EXPIRY).getFirst()).isBetween(3800L, 4000L);
     }
+  }
+
+  private static void retainOnce(Device publisher, String path, String text) {
+    publisher.send(publisher.message(5, 1, path, text)).expect(Frame.PUBREC);
+    publisher.say(Frame.PUBREL, 1).expect(Frame.PUBCOMP);
+  }
+
+  @Test
+  void oneThatReplacesAnUnfinishedOneComesOnce() {
+    Device publisher = server.device();
+    retainOnce(publisher, "swap/a", "old");
+    retainOnce(publisher, "swap/b", "unchanged");
+    Device first = server.connect(Greeting.of("swap").durable());
+    first.subscribe("swap/#", 2);
+    assertThat(List.of(first.next().text(), first.next().text()))
+        .containsExactly("old", "unchanged");
+    first.hangUp();
+    retainOnce(publisher, "swap/a", "new");
+    publisher.publish("swap/a", "last");
+
+    Device second = server.connect(Greeting.of("swap").durable());
+
+    assertThat(Stream.generate(second::next).limit(4).toList())
+        .extracting(Frame::type, Frame::text)
+        .containsExactly(
+            tuple(Frame.PUBREL, ""),
+            tuple(Frame.PUBLISH, "unchanged"),
+            tuple(Frame.PUBLISH, "new"),
+            tuple(Frame.PUBLISH, "last"));
   }
 }

@@ -1,10 +1,13 @@
 package io.escrowmq.device.topics.rows;
 
+import io.escrowmq.device.topics.messages.Digests;
 import io.escrowmq.device.topics.messages.FieldReader;
 import io.escrowmq.device.topics.messages.FieldWriter;
 import io.escrowmq.device.topics.messages.Filter;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -77,8 +80,18 @@ public record SessionRow(
   /** In a queue. */
   public record InQueue(QueueId queue, long offset) implements Source {}
 
-  /** Among the retained ones. */
-  public record OfPath(String path) implements Source {}
+  /**
+   * Among the retained ones.
+   *
+   * @param version tells it from others that the path has had, or will have
+   */
+  public record OfPath(String path, long version) implements Source {
+
+    /** Of the retained message of a path, whose properties have its unique key. */
+    public static OfPath of(String path, Message retained) {
+      return new OfPath(path, ByteBuffer.wrap(Digests.of(retained.propertiesText())).getLong());
+    }
+  }
 
   /** A new session. */
   public static SessionRow empty(long incarnation) {
@@ -140,7 +153,7 @@ public record SessionRow(
     out.number(flight.packetId(), 2).number(flags, 1).number(flight.filterIds().size(), 2);
     flight.filterIds().forEach(id -> out.number(id, 4));
     switch (flight.source()) {
-      case OfPath it -> out.text(it.path());
+      case OfPath it -> out.text(it.path()).number(it.version(), 8);
       case InQueue it ->
           out.text(it.queue().topic()).number(it.queue().queue(), 4).number(it.offset(), 8);
     }
@@ -201,7 +214,7 @@ public record SessionRow(
     List<Integer> ids = list(in, it -> it.small(4));
     Source source =
         (flags & OF_A_PATH) != 0
-            ? new OfPath(in.text())
+            ? new OfPath(in.text(), in.number(8))
             : new InQueue(new QueueId(in.text(), in.small(4)), in.number(8));
     return new Unfinished(
         packetId, flags & QOS, (flags & RETAIN) != 0, (flags & RELEASED) != 0, ids, source);
