@@ -82,8 +82,7 @@ final class DeviceQueues implements DeviceLog {
 
   @Override
   public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
-    TopicConfig topic = topics.find(queue.topic());
-    if (isOfTheSystem(topics, queue.topic()) || (topic != null && !topic.readable())) {
+    if (isOfTheSystem(topics, queue.topic()) || !isReadable(queue.topic())) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + queue.topic() + " may not be read",
@@ -107,6 +106,11 @@ final class DeviceQueues implements DeviceLog {
   @Override
   public Duration retention() {
     return settings.retention().store().maxAge();
+  }
+
+  boolean isReadable(String topic) {
+    TopicConfig found = topics.find(topic);
+    return found == null || found.readable();
   }
 
   void appended(QueueId queue) {

@@ -11,7 +11,6 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.access.PathRights;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
-import io.escrowmq.spi.protocol.devices.DeviceLog;
 import io.escrowmq.spi.protocol.devices.DeviceRows;
 import io.escrowmq.spi.protocol.devices.DeviceSessions;
 import io.escrowmq.spi.protocol.devices.RetainedMessages;
@@ -76,7 +75,7 @@ public final class Devices {
   private record Door(
       BrokerServices broker,
       DeviceSending sending,
-      DeviceLog log,
+      DeviceQueues log,
       DeviceRows rows,
       RetainedMessages retained,
       SessionDesk desk)
@@ -91,6 +90,11 @@ public final class Devices {
     public CompletionStage<SendServices.SentOnce> publishOnce(
         Caller caller, SendRequest request, SendServices.SendKey key) {
       return Failures.translateStage(() -> sending.publishOnce(caller, request, key));
+    }
+
+    @Override
+    public boolean isReadable(String topic) {
+      return log.isReadable(topic);
     }
 
     @Override

@@ -35,6 +35,9 @@ public interface DeviceServices {
   /** Queues, without a group. */
   DeviceLog log();
 
+  /** False while a topic lacks the read permission: devices get nothing of it. From memory. */
+  boolean isReadable(String topic);
+
   /** The protocol's own state. */
   DeviceRows rows();
 

@@ -12,6 +12,9 @@ final class Agenda {
   /** They may have room for more. */
   final Set<Session> woken = new LinkedHashSet<>();
 
+  /** They wait for something of which nobody tells, and are woken at the next tick. */
+  final Set<Session> polling = new LinkedHashSet<>();
+
   /** Somebody waits for their rows. */
   final Set<Session> due = new LinkedHashSet<>();
 

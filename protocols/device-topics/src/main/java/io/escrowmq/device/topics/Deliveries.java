@@ -67,6 +67,11 @@ final class Deliveries {
     if (!session.hasRoom() || !isKnown(session)) {
       return false;
     }
+    if (session.flights.holds(queue.topic())) {
+      // The topic can be read again, and what is unfinished comes first.
+      session.wake();
+      return false;
+    }
     deliver(session, arrival.published(), filters, new SessionRow.InQueue(queue, offset), late);
     return true;
   }
@@ -207,10 +212,14 @@ final class Deliveries {
       if (!session.hasRoomToResend() || !isKnown(session)) {
         return;
       }
-      Optional<Outgoing> again =
-          Optional.ofNullable(flight.stored)
-              .filter(stored -> !stored.released())
-              .flatMap(stored -> again(session, stored));
+      Optional<SessionRow.Unfinished> wanted =
+          Optional.ofNullable(flight.stored).filter(stored -> !stored.released());
+      if (wanted.isPresent() && !world.services().isReadable(wanted.get().source().topic())) {
+        session.flights.hold(flight);
+        world.agenda().polling.add(session);
+        continue;
+      }
+      Optional<Outgoing> again = wanted.flatMap(stored -> again(session, stored));
       if (again.isPresent()) {
         session.flights.sent(flight);
         session.say(weight(again.get()), () -> session.link.send(again.get()));
@@ -264,11 +273,6 @@ final class Deliveries {
         .flatMap(it -> DevicePaths.pathOf(it).map(path -> StoredForm.of(it, path)));
   }
 
-  /** The retained message of a path, also an expired one. On any thread; blocks. */
-  Optional<Published> retained(String path) {
-    return world.services().retained().find(path).map(it -> StoredForm.of(it, path));
-  }
-
   /**
    * Goes on with the retained messages for a new filter. Each is read when there is room for it, so
    * it is never older than one that the session got live. Blocks.
@@ -283,7 +287,7 @@ final class Deliveries {
     List<String> paths = candidates(filter.text(), after);
     session.change();
     for (String path : paths) {
-      if (DevicePaths.matches(filter.text(), path)) {
+      if (DevicePaths.matches(filter.text(), path) && world.services().isReadable(DevicePaths.topicOf(path))) {
         if (!session.hasRoom()) {
           return;
         }

@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.access.PathRights;
@@ -120,8 +121,18 @@ public final class DeviceTopics implements AutoCloseable {
   public Optional<Publication> retained(Caller caller, String path) {
     DevicePaths.checkPath(path);
     world.rights().requireToSubscribe(caller, path);
-    return hub.deliveries
-        .retained(path)
+    String topic = DevicePaths.topicOf(path);
+    if (!world.services().isReadable(topic)) {
+      throw new BrokerException(
+          ErrorCode.NO_PERMISSION,
+          "topic " + topic + " may not be read",
+          "Give it the read permission.");
+    }
+    return world
+        .services()
+        .retained()
+        .find(path)
+        .map(it -> StoredForm.of(it, path))
         .filter(it -> !it.isExpired(world.time().nowMs()))
         .map(Published::publication);
   }

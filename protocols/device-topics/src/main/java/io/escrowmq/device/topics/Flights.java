@@ -1,9 +1,11 @@
 package io.escrowmq.device.topics;
 
 import io.escrowmq.device.topics.rows.SessionRow;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,10 @@ final class Flights {
   private static final int MOST_ID = 0xFFFF;
 
   private final Map<Integer, Flight> byId = new LinkedHashMap<>();
+
+  /** Those of the unsent ones whose topics could not be read; all other topics go on. */
+  private final Set<Flight> held = new HashSet<>(0);
+
   private int unsent;
   private int lastId;
 
@@ -81,6 +87,7 @@ final class Flights {
     if (!flight.sent) {
       flight.sent = true;
       unsent--;
+      held.remove(flight);
     }
   }
 
@@ -94,9 +101,26 @@ final class Flights {
     return byId.size();
   }
 
-  /** How many this connection has not had. */
-  int unsent() {
-    return unsent;
+  /** How many this connection has had. */
+  int underWay() {
+    return byId.size() - unsent;
+  }
+
+  /** Whether one has to be sent again before any new message. */
+  boolean isResending() {
+    return unsent > held.size();
+  }
+
+  /** It cannot be sent again for now. */
+  void hold(Flight flight) {
+    held.add(flight);
+  }
+
+  /** Whether new messages of a topic have to wait for one that is held. */
+  boolean holds(String topic) {
+    return !held.isEmpty()
+        && held.stream()
+            .anyMatch(it -> it.stored != null && it.stored.source().topic().equals(topic));
   }
 
   List<Flight> toResend() {

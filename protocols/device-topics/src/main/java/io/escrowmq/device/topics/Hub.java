@@ -72,6 +72,7 @@ final class Hub {
         tickNanos = now;
         recover();
         sessions.expire();
+        Agenda.take(world.agenda().polling).forEach(Session::wake);
       }
       Agenda.take(world.agenda().woken).forEach(this::serve);
       readers.step();

@@ -107,6 +107,11 @@ final class Readers {
     if (start < 0) {
       return false;
     }
+    if (!world.services().isReadable(feed.queue.topic())) {
+      // Pages that were read before would get past the store's refusal.
+      failed.add(feed);
+      return false;
+    }
     Pages.Page page = pages.around(feed, start);
     long first = Math.min(Math.max(start, page.from()), feed.head);
     long end = page.entries().isEmpty() ? feed.head : Math.min(page.end(), feed.head);

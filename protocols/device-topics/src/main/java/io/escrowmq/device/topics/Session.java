@@ -97,12 +97,12 @@ final class Session {
 
   /** Whether it can be sent a new message. */
   boolean hasRoom() {
-    return flights.unsent() == 0 && hasRoomToResend();
+    return !flights.isResending() && hasRoomToResend();
   }
 
   boolean hasRoomToResend() {
     return state == State.ATTACHED
-        && flights.size() - flights.unsent() < identity.window()
+        && flights.underWay() < identity.window()
         && waitingBytes < MOST_WAITING_BYTES
         && link.hasRoom();
   }

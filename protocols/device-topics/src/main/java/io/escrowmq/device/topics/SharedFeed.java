@@ -125,7 +125,7 @@ final class SharedFeed {
     }
     settle(List.of());
     if (member.open().get() && !asking && waiting.isEmpty() && session.hasRoom()) {
-      ask(Math.min(MOST_AT_ONCE, session.identity.window() - session.flights.size()));
+      ask(Math.min(MOST_AT_ONCE, session.identity.window() - session.flights.underWay()));
     }
     return member.open().get() || !unfinished.isEmpty();
   }

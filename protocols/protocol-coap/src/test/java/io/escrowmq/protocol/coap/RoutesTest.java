@@ -9,6 +9,7 @@ import static org.eclipse.californium.core.coap.CoAP.Code.PUT;
 
 import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ServerPlan;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
@@ -239,6 +240,20 @@ final class RoutesTest {
     }
   }
 
+  @Test
+  void aTopicWithoutTheReadPermissionKeepsItsRetainedMessages() throws Exception {
+    try (CoapFixture own = new CoapFixture(false)) {
+      Sensor sensor = own.sensor();
+      sensor.ask(PUT, "t/shut/state", "hidden");
+
+      own.broker
+          .topics()
+          .createOrUpdate(new TopicConfig("shut", 1, 1, TopicConfig.WRITE, 0, false, Map.of()));
+
+      assertThat(said(sensor.ask(GET, "t/shut/state", ""))).startsWith("4.03");
+    }
+  }
+
   private static PolicyEntry toSub(String resources, PolicyEntry.Decision decision) {
     return new PolicyEntry(
         ResourcePattern.parse(resources).orElseThrow(), Set.of(Action.SUB), List.of(), decision);
@@ -248,11 +263,19 @@ final class RoutesTest {
   void whoIsDeniedAPathTakesNothingFromAGroup() throws Exception {
     try (CoapFixture own = new CoapFixture(true)) {
       Authority authority = own.broker.authority();
-      authority.users().create(new User("picky", new Secret("its own secret"), User.Type.NORMAL, User.Status.ENABLED));
-      List<PolicyEntry> entries = List.of(toSub("*", PolicyEntry.Decision.ALLOW), toSub("Topic:jobs/vault", PolicyEntry.Decision.DENY));
+      authority
+          .users()
+          .create(
+              new User(
+                  "picky", new Secret("its own secret"), User.Type.NORMAL, User.Status.ENABLED));
+      List<PolicyEntry> entries =
+          List.of(
+              toSub("*", PolicyEntry.Decision.ALLOW),
+              toSub("Topic:jobs/vault", PolicyEntry.Decision.DENY));
       authority.acls().put(new Acl("picky", entries, List.of()));
       Sensor ann = own.closing(new Sensor(own.address(), Optional.of(CoapFixture.ANN)));
-      Sensor picky = own.closing(new Sensor(own.address(), Optional.of(new Login("picky", "its own secret"))));
+      Sensor picky =
+          own.closing(new Sensor(own.address(), Optional.of(new Login("picky", "its own secret"))));
       ann.ask(POST, "t/jobs/vault", "secret");
 
       assertThat(said(picky.ask(POST, "g/crew/jobs", ""))).startsWith("4.03");

@@ -298,6 +298,11 @@ final class MqttFixture implements AutoCloseable {
     }
 
     @Override
+    public boolean isReadable(String topic) {
+      return real.isReadable(topic);
+    }
+
+    @Override
     public DeviceRows rows() {
       return this;
     }

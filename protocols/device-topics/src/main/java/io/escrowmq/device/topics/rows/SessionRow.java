@@ -4,6 +4,7 @@ import io.escrowmq.device.topics.messages.Digests;
 import io.escrowmq.device.topics.messages.FieldReader;
 import io.escrowmq.device.topics.messages.FieldWriter;
 import io.escrowmq.device.topics.messages.Filter;
+import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
@@ -75,7 +76,16 @@ public record SessionRow(
       Source source) {}
 
   /** Where a message is found again. */
-  public sealed interface Source {}
+  public sealed interface Source {
+
+    /** The topic that it was sent to. */
+    default String topic() {
+      return switch (this) {
+        case InQueue it -> it.queue().topic();
+        case OfPath it -> DevicePaths.topicOf(it.path());
+      };
+    }
+  }
 
   /** In a queue. */
   public record InQueue(QueueId queue, long offset) implements Source {}
