@@ -21,6 +21,15 @@ final class Agenda {
   /** Their rows may be out of date, and are written before the readers' offsets are. */
   final List<Session> changed = new ArrayList<>();
 
+  /** They were sent messages since the last {@link #flush}. */
+  final Set<Session> unflushed = new LinkedHashSet<>();
+
+  /** A write costs more than all else that a message needs, so messages share one. */
+  void flush() {
+    unflushed.forEach(session -> session.link.flush());
+    unflushed.clear();
+  }
+
   static List<Session> take(Collection<Session> sessions) {
     List<Session> taken = sessions.stream().filter(Session::isAttached).toList();
     sessions.clear();

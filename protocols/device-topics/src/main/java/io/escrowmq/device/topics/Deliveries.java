@@ -155,9 +155,9 @@ final class Deliveries {
     }
     if (message.qos() == 2) {
       // After a crash it has to come with the same id, by which the client knows it.
-      session.sayDurably(weight(message), () -> session.link.send(message));
+      session.sayDurably(weight(message), () -> session.send(message));
     } else {
-      session.say(weight(message), () -> session.link.send(message));
+      session.say(weight(message), () -> session.send(message));
     }
     world.counters().count(World.Event.MESSAGES_DELIVERED);
     return true;
@@ -222,7 +222,7 @@ final class Deliveries {
       Optional<Outgoing> again = wanted.flatMap(stored -> again(session, stored));
       if (again.isPresent()) {
         session.flights.sent(flight);
-        session.say(weight(again.get()), () -> session.link.send(again.get()));
+        session.say(weight(again.get()), () -> session.send(again.get()));
       } else if (flight.qos == 2) {
         release(session, flight);
       } else {
@@ -287,7 +287,8 @@ final class Deliveries {
     List<String> paths = candidates(filter.text(), after);
     session.change();
     for (String path : paths) {
-      if (DevicePaths.matches(filter.text(), path) && world.services().isReadable(DevicePaths.topicOf(path))) {
+      if (DevicePaths.matches(filter.text(), path)
+          && world.services().isReadable(DevicePaths.topicOf(path))) {
         if (!session.hasRoom()) {
           return;
         }

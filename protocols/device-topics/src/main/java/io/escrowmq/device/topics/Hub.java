@@ -75,6 +75,7 @@ final class Hub {
         Agenda.take(world.agenda().polling).forEach(Session::wake);
       }
       Agenda.take(world.agenda().woken).forEach(this::serve);
+      world.agenda().flush();
       readers.step();
       write(now);
     } catch (RuntimeException e) {

@@ -14,8 +14,11 @@ public interface Link {
   /** False if the message is larger than the client accepts. */
   boolean takes(Outgoing message);
 
-  /** Sends a message, after all before it. */
+  /** Sends a message, after all before it; at the latest with the next {@link #flush}. */
   void send(Outgoing message);
+
+  /** No more messages follow for now. */
+  default void flush() {}
 
   /** Tells the client to release the id of a QoS 2 message, after all before it. */
   void release(int packetId);

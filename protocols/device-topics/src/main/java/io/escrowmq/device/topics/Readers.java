@@ -1,10 +1,8 @@
 package io.escrowmq.device.topics;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -20,11 +18,6 @@ final class Readers {
 
   /** A session that is further behind skips messages with QoS 0. */
   private static final int MOST_BEHIND_WITH_QOS_0 = 100_000;
-
-  /** Messages are sorted by session before they are sent, so that several share a write. */
-  private static final int MOST_SORTED = 16_384;
-
-  private static final int SORTED_FOR_EACH = 16;
 
   private final World world;
   private final Feeds feeds;
@@ -80,6 +73,7 @@ final class Readers {
         feed.failing = true;
         failed.add(feed);
       }
+      world.agenda().flush();
     }
   }
 
@@ -142,48 +136,23 @@ final class Readers {
   private void ride(Pages.Page page, long first, long end, int riders) {
     Feed feed = page.feed();
     int left = riders;
-    long offset = first;
-    while (offset < end && left > 0) {
-      Map<Lag, List<Offer>> offers = new LinkedHashMap<>();
-      for (int room = Math.min(MOST_SORTED, left * SORTED_FOR_EACH);
-          offset < end && room > 0;
-          offset++) {
-        room -= sort(feed, page.at(offset), offset, offers);
-      }
-      for (var some : offers.entrySet()) {
-        left -= offer(some.getKey(), some.getValue()) ? 0 : 1;
+    for (long offset = first; offset < end && left > 0; offset++) {
+      Pages.Entry entry = page.at(offset);
+      Deliveries.Arrival arrival = new Deliveries.Arrival(entry.message(), entry.path());
+      for (var wanted : feeds.tree.match(entry.path()).entrySet()) {
+        Lag lag = wanted.getKey().lags.get(feed);
+        if (lag != null
+            && lag.riding
+            && lag.cursor <= offset
+            && !deliveries.offer(lag.session, arrival, wanted.getValue(), isLate(lag, offset))) {
+          lag.stopAt(offset);
+          left--;
+        }
       }
     }
   }
 
-  private record Offer(long offset, Deliveries.Arrival arrival, List<Subscribed> matching) {}
-
-  /** Adds a message for the riders that want it, and says how many they are. */
-  private int sort(Feed feed, Pages.Entry entry, long offset, Map<Lag, List<Offer>> offers) {
-    Deliveries.Arrival arrival = new Deliveries.Arrival(entry.message(), entry.path());
-    int added = 0;
-    for (var wanted : feeds.tree.match(entry.path()).entrySet()) {
-      Lag lag = wanted.getKey().lags.get(feed);
-      if (lag != null && lag.riding && lag.cursor <= offset) {
-        offers
-            .computeIfAbsent(lag, _ -> new ArrayList<>())
-            .add(new Offer(offset, arrival, wanted.getValue()));
-        added++;
-      }
-    }
-    return added;
-  }
-
-  /** False if the session has no room for all of them, and stays behind. */
-  private boolean offer(Lag lag, List<Offer> offers) {
-    long lateBelow = Math.max(lag.liveFrom, lag.feed.head - MOST_BEHIND_WITH_QOS_0);
-    for (Offer offer : offers) {
-      if (!deliveries.offer(
-          lag.session, offer.arrival(), offer.matching(), offer.offset() < lateBelow)) {
-        lag.stopAt(offer.offset());
-        return false;
-      }
-    }
-    return true;
+  private static boolean isLate(Lag lag, long offset) {
+    return offset < Math.max(lag.liveFrom, lag.feed.head - MOST_BEHIND_WITH_QOS_0);
   }
 }

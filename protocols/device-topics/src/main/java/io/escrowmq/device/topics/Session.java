@@ -1,5 +1,6 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.device.topics.messages.Outgoing;
 import io.escrowmq.device.topics.rows.SessionKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -124,6 +125,12 @@ final class Session {
       changed = true;
       world.agenda().changed.add(this);
     }
+  }
+
+  /** Hands a message to the link; for a word of {@link #say} and the like. */
+  void send(Outgoing message) {
+    link.send(message);
+    world.agenda().unflushed.add(this);
   }
 
   /** Tells the client something, after all that it was told before. */

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes to one client, in one order. Whatever has come together by the time that the event loop
- * gets to it is one write. Thread-safe.
+ * What goes to one client, in one order. Messages wait for {@link #flush}; whatever has come
+ * together by the time that the event loop gets to it is one write. Thread-safe.
  */
 final class Outlet implements Link {
 
@@ -113,6 +113,7 @@ final class Outlet implements Link {
   void answer(byte[] packet) {
     if (packet.length <= writer.mostBytes()) {
       add(new Item(null, ByteBuffer.wrap(packet), packet.length));
+      flush();
     }
   }
 
@@ -122,6 +123,13 @@ final class Outlet implements Link {
     }
     count(item.weight(), item.message() == null ? 1 : 0);
     queued.add(item);
+    if (unsentBytes.get() >= MOST_UNSENT_BYTES / 4) {
+      flush();
+    }
+  }
+
+  @Override
+  public void flush() {
     if (!scheduled.getAndSet(true)) {
       connection.soon(this::write);
     }
