@@ -5,9 +5,13 @@ import java.util.LinkedHashSet;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /** A queue that connected sessions read. */
 final class Feed {
+
+  /** Who is further behind has a long way of its own, and waits for the pass of the others. */
+  static final int NEAR = 16_384;
 
   final QueueId queue;
 
@@ -40,21 +44,22 @@ final class Feed {
   }
 
   /**
-   * Where to read for those behind that have room; negative if none has. Every other page goes on
-   * upwards and takes along whom it passes, so that many who return cost one pass. The others are
-   * for who is nearest to the end, and need not wait for that pass.
+   * Where to read for those behind that have room; negative if none has. The reader goes on upwards
+   * and takes along whom it passes, so that many who return cost one pass. Every other page is for
+   * who is near the end, and need not wait for that pass.
+   *
+   * @param cursors of those behind that have room
    */
-  long nextStart() {
+  long nextStart(LongStream cursors) {
     long lowest = Long.MAX_VALUE;
     long ahead = Long.MAX_VALUE;
     long nearest = -1;
-    for (Lag lag : behind) {
-      if (lag.session.hasRoom()) {
-        lowest = Math.min(lowest, lag.cursor);
-        ahead = lag.cursor >= sweep ? Math.min(ahead, lag.cursor) : ahead;
-        nearest = Math.max(nearest, lag.cursor);
-      }
+    for (long cursor : cursors.toArray()) {
+      lowest = Math.min(lowest, cursor);
+      ahead = cursor >= sweep ? Math.min(ahead, cursor) : ahead;
+      nearest = Math.max(nearest, cursor);
     }
+    nearestNext &= head - nearest <= NEAR;
     if (nearest < 0 || nearestNext) {
       return nearest;
     }

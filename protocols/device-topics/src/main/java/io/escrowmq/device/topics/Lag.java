@@ -29,10 +29,13 @@ final class Lag {
     session.change();
   }
 
+  /**
+   * Its row may keep the earlier cursor: what it was sent on the way has changed the row anyway.
+   */
   void moveTo(long offset) {
     cursor = offset;
-    session.change();
     if (cursor >= feed.head) {
+      session.change();
       end();
     }
   }

@@ -97,7 +97,9 @@ final class Readers {
   }
 
   private boolean catchUp(Feed feed) {
-    long start = feed.nextStart();
+    long start =
+        feed.nextStart(
+            feed.behind.stream().filter(lag -> lag.session.hasRoom()).mapToLong(lag -> lag.cursor));
     if (start < 0) {
       return false;
     }
