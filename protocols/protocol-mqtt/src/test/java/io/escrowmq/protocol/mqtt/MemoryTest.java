@@ -1,0 +1,65 @@
+package io.escrowmq.protocol.mqtt;
+
+import static io.escrowmq.protocol.mqtt.MqttFixture.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Frame;
+import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.Wire;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What the server keeps for a connection that does not get on is counted, and has a limit. */
+final class MemoryTest {
+
+  @Test
+  void packetsThatWaitForTheirTurnCountUntilItComes() throws Exception {
+    try (MqttFixture own = MqttFixture.with(Map.of("max-unfinished-size", "64KB"))) {
+      Device stuck = own.connect(Greeting.of("stuck").durable());
+      Device other = own.device();
+      byte[] packet = stuck.message(2, 2, "long", "x".repeat(30_000));
+      own.trouble = new BrokerException(ErrorCode.STORE_UNAVAILABLE, "the store is away", "Wait.");
+
+      stuck.send(Wire.packet(0x82, (short) 1, 0, "unanswered", 1), packet);
+
+      await().until(() -> own.figure("unfinished-bytes") >= packet.length);
+      WithServer.assertEnds(other.send(Arrays.copyOf(packet, 20_000)), 0x89);
+      other.close();
+      own.trouble = null;
+      assertThat(List.of(stuck.next().type(), stuck.next().type()))
+          .containsExactly(Frame.SUBACK, Frame.PUBACK);
+      await().until(() -> own.figure("unfinished-bytes") == 0);
+    }
+  }
+
+  @Test
+  void aMemberThatDoesNotReadHasFewMessagesInMemoryAndMissesNone() throws Exception {
+    int bytes = 300_000;
+    try (MqttFixture own = MqttFixture.plain()) {
+      Device publisher = own.device();
+      List<String> numbers = IntStream.range(10, 40).mapToObj(Integer::toString).toList();
+      numbers.forEach(number -> publisher.publish("bulk", number + "x".repeat(bytes)));
+      Socket socket = new Socket();
+      socket.setReceiveBufferSize(64 << 10);
+      socket.connect(own.address());
+      Device member = own.closing(new Device(socket, 5)).send(Greeting.of("").bytes());
+      member.welcome();
+
+      member.subscribe("$share/g/bulk/#", 1);
+
+      await().until(() -> own.figure("unsent-bytes") > bytes);
+      for (String number : numbers) {
+        assertThat(own.figure("unsent-bytes")).isLessThan(2L * bytes);
+        assertThat(member.take().text().substring(0, 2)).isEqualTo(number);
+      }
+      await().until(() -> own.figure("unsent-bytes") == 0);
+    }
+  }
+}
