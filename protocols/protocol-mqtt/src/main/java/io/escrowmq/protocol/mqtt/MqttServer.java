@@ -139,7 +139,8 @@ final class MqttServer implements ProtocolServer {
             certificates == null ? null : certificates::current,
             !settings.plain(),
             node.faults(),
-            MqttSettings.PREFIX),
+            MqttSettings.PREFIX,
+            settings.limits().connect()),
         new WebSocketDetector(pages, node),
         decoder,
         connection);

@@ -16,7 +16,12 @@ record RelayServer(Listener listener) implements ProtocolServer {
   static RelayServer start(MqttSettings settings, ProtocolContext context, DeviceCluster cluster) {
     Listener listener = new Listener(settings, false);
     try {
-      Relay relay = new Relay(MqttProtocolProvider.ID, cluster, listener.threads.blocking());
+      Relay relay =
+          new Relay(
+              MqttProtocolProvider.ID,
+              cluster,
+              listener.threads.blocking(),
+              settings.limits().connect());
       listener.bind(context, relay::pass);
       listener.threads.everyBlocking(FOLLOW, relay::follow);
       listener.accept(", and passes connections on to the first broker");

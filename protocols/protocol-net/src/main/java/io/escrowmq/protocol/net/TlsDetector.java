@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class TlsDetector extends ByteToMessageDecoder {
 
   private static final int HANDSHAKE = 0x16;
+  private static final Duration USUAL_PATIENCE = Duration.ofSeconds(10);
 
   private final @Nullable Supplier<SslContext> tls;
   private final boolean required;
   private final PeerFaults faults;
   private final String prefix;
+  private final Duration patience;
 
   /**
    * For one connection.
@@ -30,6 +34,21 @@ public final class TlsDetector extends ByteToMessageDecoder {
    */
   public TlsDetector(
       @Nullable Supplier<SslContext> tls, boolean required, PeerFaults faults, String prefix) {
+    this(tls, required, faults, prefix, USUAL_PATIENCE);
+  }
+
+  /**
+   * The same for a protocol whose clients come all at once, and wait for each other's handshakes.
+   *
+   * @param patience for how long a handshake may go on
+   */
+  public TlsDetector(
+      @Nullable Supplier<SslContext> tls,
+      boolean required,
+      PeerFaults faults,
+      String prefix,
+      Duration patience) {
+    this.patience = patience;
     this.tls = tls;
     this.required = required;
     this.faults = faults;
@@ -40,8 +59,9 @@ public final class TlsDetector extends ByteToMessageDecoder {
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
     boolean handshake = in.getUnsignedByte(in.readerIndex()) == HANDSHAKE;
     if (handshake && tls != null) {
-      SslContext current = tls.get();
-      context.pipeline().addAfter(context.name(), "tls", current.newHandler(context.alloc()));
+      SslHandler handler = tls.get().newHandler(context.alloc());
+      handler.setHandshakeTimeoutMillis(patience.toMillis());
+      context.pipeline().addAfter(context.name(), "tls", handler);
     } else if (handshake) {
       refuse(
           context,

@@ -35,11 +35,11 @@ import org.slf4j.LoggerFactory;
 public final class Relay {
 
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private final String protocol;
   private final DeviceCluster cluster;
   private final Executor blocking;
+  private final Duration patience;
 
   /** Connections to the broker, with the address that they were made to. */
   private final Map<Channel, InetSocketAddress> passed = new ConcurrentHashMap<>();
@@ -51,8 +51,10 @@ public final class Relay {
    * Has no connection yet.
    *
    * @param blocking starts a virtual thread for each task
+   * @param patience for the broker's first word, which waits for the handshakes of other devices
    */
-  public Relay(String protocol, DeviceCluster cluster, Executor blocking) {
+  public Relay(String protocol, DeviceCluster cluster, Executor blocking, Duration patience) {
+    this.patience = patience;
     this.protocol = protocol;
     this.cluster = cluster;
     this.blocking = blocking;
@@ -115,7 +117,7 @@ public final class Relay {
     var _ =
         client
             .eventLoop()
-            .schedule(() -> handshake.giveUp(broker), PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            .schedule(() -> handshake.giveUp(broker), patience.toMillis(), TimeUnit.MILLISECONDS);
     var _ =
         broker
             .closeFuture()
