@@ -245,3 +245,35 @@ tests:
             exp_annotations:
               summary: "Prometheus knows no server of the job escrowmq: no other alert can come"
               runbook: docs/operating/alerts.md#escrowmqnotwatched
+
+  - name: troubles of devices are alarms, but not a client id that was shared for a moment
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_mqtt_messages_missed_total{job="escrowmq",instance="a"}', values: '7x40 9x20'}
+      - {series: 'escrowmq_mqtt_shared_client_ids{job="escrowmq",instance="a"}', values: '1x11 0x10 2x40'}
+      - {series: 'escrowmq_mqtt_topics_elsewhere{job="escrowmq",instance="a"}', values: '0x30 2x30'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: EscrowMQDevicesMissedMessages, exp_alerts: []}
+      - {eval_time: 11m, alertname: EscrowMQDevicesShareClientIds, exp_alerts: []}
+      - {eval_time: 30m, alertname: EscrowMQDeviceTopicsElsewhere, exp_alerts: []}
+      - eval_time: 45m
+        alertname: EscrowMQDevicesMissedMessages
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq}
+            exp_annotations:
+              summary: messages were deleted before the sessions of devices had read them
+              runbook: docs/operating/alerts.md#escrowmqdevicesmissedmessages
+      - eval_time: 45m
+        alertname: EscrowMQDevicesShareClientIds
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: escrowmq}
+            exp_annotations:
+              summary: 2 client ids are used by several devices, which push each other out
+              runbook: docs/operating/alerts.md#escrowmqdevicesshareclientids
+      - eval_time: 45m
+        alertname: EscrowMQDeviceTopicsElsewhere
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq}
+            exp_annotations:
+              summary: devices get only a part of 2 topics, because other brokers have them too
+              runbook: docs/operating/alerts.md#escrowmqdevicetopicselsewhere

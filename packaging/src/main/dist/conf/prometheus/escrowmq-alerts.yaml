@@ -219,6 +219,30 @@ groups:
         annotations:
           summary: "clients of {{ or $labels.consumer_group $labels.instance }} share an id and get messages twice"
           runbook: docs/operating/alerts.md#escrowmqsharedclientids
+      - alert: EscrowMQDevicesMissedMessages
+        expr: sum without (instance) (increase(escrowmq_mqtt_messages_missed_total[15m])) > 0
+        for: 0m
+        labels:
+          severity: page
+        annotations:
+          summary: "messages were deleted before the sessions of devices had read them"
+          runbook: docs/operating/alerts.md#escrowmqdevicesmissedmessages
+      - alert: EscrowMQDevicesShareClientIds
+        expr: sum without (instance) (escrowmq_mqtt_shared_client_ids) > 0
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $value }} client ids are used by several devices, which push each other out"
+          runbook: docs/operating/alerts.md#escrowmqdevicesshareclientids
+      - alert: EscrowMQDeviceTopicsElsewhere
+        expr: sum without (instance) (escrowmq_mqtt_topics_elsewhere) > 0
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "devices get only a part of {{ $value }} topics, because other brokers have them too"
+          runbook: docs/operating/alerts.md#escrowmqdevicetopicselsewhere
       - alert: EscrowMQReplicaBehind
         expr: >-
           max without (instance) (escrowmq_replica_lag_ms) > 60000

@@ -54,6 +54,7 @@ final class AlertsTest {
           .forEach(found::add);
     }
     found.remove("escrowmq_certificate_end_timestamp_seconds"); // where a port has a certificate
+    found.removeIf(metric -> metric.startsWith("escrowmq_mqtt_")); // where MQTT has its port
     return found;
   }
 

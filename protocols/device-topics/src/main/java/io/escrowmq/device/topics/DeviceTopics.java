@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.access.PathRights;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
+import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.TimeSource;
@@ -153,6 +154,9 @@ public final class DeviceTopics implements AutoCloseable {
     statistics.put("sessions-connected", hub.sessions.directory.connected());
     statistics.put("sessions-stored", hub.sessions.directory.stored());
     statistics.put("messages-missed-total", world.troubles().missedMessages());
+    statistics.put(
+        "shared-client-ids", world.troubles().count(DeviceTrouble.Kind.CLIENT_ID_SHARED));
+    statistics.put("topics-elsewhere", world.troubles().count(DeviceTrouble.Kind.TOPIC_ELSEWHERE));
     world.counters().addTo(statistics);
   }
 

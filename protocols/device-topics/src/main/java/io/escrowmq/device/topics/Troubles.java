@@ -74,6 +74,11 @@ final class Troubles {
     return known.reversed().values().stream().filter(it -> matters(it, nowMs - it.atMs())).toList();
   }
 
+  /** How many of them are of a kind. */
+  long count(DeviceTrouble.Kind kind) {
+    return current().stream().filter(it -> it.kind() == kind).count();
+  }
+
   private static boolean matters(DeviceTrouble trouble, long ageMs) {
     return switch (trouble.kind()) {
       case CLIENT_ID_SHARED -> trouble.count() >= SUSPICIOUS_TAKE_OVERS && ageMs < SHARED_MS;

@@ -111,6 +111,8 @@ final class SessionTest extends WithServer {
     assertThat(server.desk().troubles())
         .extracting(DeviceTrouble::kind, DeviceTrouble::subject, DeviceTrouble::count)
         .contains(tuple(DeviceTrouble.Kind.CLIENT_ID_SHARED, "twice", 3L));
+    assertThat(server.figure("shared-client-ids")).isEqualTo(1);
+    assertThat(server.figure("topics-elsewhere")).isZero();
   }
 
   @Test
