@@ -1,10 +1,10 @@
 package io.escrowmq.protocol.coap;
 
+import io.escrowmq.protocol.net.LaterProvider;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
-import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.storage.StorageOption;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Serves devices that speak CoAP. Settings are described at {@link CoapSettings}. Thread-safe. */
-public final class CoapProtocolProvider implements ProtocolProvider {
+public final class CoapProtocolProvider implements LaterProvider {
 
   /** Name of the protocol, and the role of its listener. */
   static final String ID = "coap";
@@ -23,16 +23,6 @@ public final class CoapProtocolProvider implements ProtocolProvider {
   @Override
   public String id() {
     return ID;
-  }
-
-  @Override
-  public boolean namesCallers() {
-    return true;
-  }
-
-  @Override
-  public boolean namesBrokersByAddress() {
-    return false;
   }
 
   @Override

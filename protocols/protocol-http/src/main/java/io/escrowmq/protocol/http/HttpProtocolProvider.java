@@ -1,9 +1,11 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.LaterProvider;
+import io.escrowmq.protocol.net.PortSettings;
+import io.escrowmq.protocol.net.ProtocolOptions;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
-import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.storage.StorageOption;
@@ -14,7 +16,7 @@ import java.util.Map;
  * Serves applications that send and consume with HTTP/1.1 or HTTP/2. Settings are described at
  * {@link HttpSettings}. Thread-safe.
  */
-public final class HttpProtocolProvider implements ProtocolProvider {
+public final class HttpProtocolProvider implements LaterProvider {
 
   /** Name of the protocol. */
   static final String ID = "http";
@@ -31,23 +33,8 @@ public final class HttpProtocolProvider implements ProtocolProvider {
   }
 
   @Override
-  public boolean namesCallers() {
-    return true;
-  }
-
-  @Override
-  public boolean namesBrokersByAddress() {
-    return false;
-  }
-
-  @Override
   public List<StorageOption> options() {
     return HttpSettings.OPTIONS;
-  }
-
-  @Override
-  public List<String> ports() {
-    return List.of(HttpSettings.PORT.key());
   }
 
   @Override
@@ -57,7 +44,7 @@ public final class HttpProtocolProvider implements ProtocolProvider {
 
   @Override
   public boolean isProtected(Map<String, String> options) {
-    return HttpSettings.isEncrypted(options);
+    return PortSettings.isEncrypted(new ProtocolOptions(HttpSettings.PREFIX, options));
   }
 
   @Override

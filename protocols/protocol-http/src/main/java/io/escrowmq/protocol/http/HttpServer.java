@@ -62,7 +62,11 @@ final class HttpServer implements ProtocolServer {
 
   private HttpServer(HttpSettings settings, ProtocolContext context, FrameMemory requests) {
     this.certificates =
-        settings.certificate().map(files -> new Certificates(files, Pipelines::tls)).orElse(null);
+        settings
+            .port()
+            .certificate()
+            .map(files -> new Certificates(files, Pipelines::tls))
+            .orElse(null);
     this.blocking =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("http-request-", 0).factory());
     this.loops =
@@ -118,11 +122,11 @@ final class HttpServer implements ProtocolServer {
     HttpSettings settings = node.settings();
     Channel bound = bind();
     int port = ((InetSocketAddress) bound.localAddress()).getPort();
-    InetSocketAddress advertised = AdvertisedAddress.of(settings.advertisedAddress(), port);
+    InetSocketAddress advertised = AdvertisedAddress.of(settings.port().advertisedAddress(), port);
     if (advertised.isUnresolved()) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "the advertised address '" + settings.advertisedAddress() + "' cannot be resolved",
+          "the advertised address '" + settings.port().advertisedAddress() + "' cannot be resolved",
           "Set escrowmq.advertised-address to a name or address that clients can reach");
     }
     node.context().advertise().accept(advertised);
@@ -130,6 +134,7 @@ final class HttpServer implements ProtocolServer {
     Certificates shown = certificates;
     if (shown != null) {
       settings
+          .port()
           .certificate()
           .ifPresent(
               files -> every(files.reloadInterval(), () -> blocking.execute(shown::refresh)));
@@ -138,7 +143,7 @@ final class HttpServer implements ProtocolServer {
     LOG.info(
         "HTTP for messages listens on {}{}",
         bound.localAddress(),
-        shown == null ? "" : settings.plain() ? ", with and without TLS" : ", with TLS");
+        shown == null ? "" : settings.port().plain() ? ", with and without TLS" : ", with TLS");
   }
 
   private void every(Duration time, Runnable task) {
@@ -168,14 +173,16 @@ final class HttpServer implements ProtocolServer {
           (int) Math.min(Integer.MAX_VALUE, settings.limits().idle().toMillis()));
     }
     ChannelFuture bound =
-        bootstrap.bind(settings.bindAddress(), settings.port()).awaitUninterruptibly();
+        bootstrap
+            .bind(settings.port().bindAddress(), settings.port().number())
+            .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new BrokerException(
           ErrorCode.ADDRESS_IN_USE,
           "cannot listen on "
-              + settings.bindAddress()
+              + settings.port().bindAddress()
               + ":"
-              + settings.port()
+              + settings.port().number()
               + " (http): "
               + bound.cause().getMessage(),
           "Stop what uses the port, or choose another with "

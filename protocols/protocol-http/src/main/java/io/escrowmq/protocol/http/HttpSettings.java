@@ -1,43 +1,25 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.net.ListenerOptions;
+import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;
-import io.escrowmq.protocol.net.TlsFiles;
-import io.escrowmq.protocol.net.TlsMode;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.storage.StorageOption;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
-/**
- * What an operator set for this protocol.
- *
- * @param certificate present where connections are encrypted
- * @param plain whether connections may do without encryption
- * @param allowedHosts names by which browsers may call the server
- */
-record HttpSettings(
-    String bindAddress,
-    String advertisedAddress,
-    int port,
-    Optional<TlsFiles> certificate,
-    boolean plain,
-    List<String> allowedHosts,
-    Limits limits) {
+/** What an operator set for this protocol. */
+record HttpSettings(PortSettings port, Limits limits) {
 
   /** What every key begins with, without the dot. */
   static final String PREFIX = "escrowmq.http";
 
   private static final int MOST = 1_000_000;
-  private static final String OTHER_CERTIFICATE = "that of `remoting`";
   private static final String MEMORY =
       "a quarter of the direct memory, which is as large as the heap";
 
-  static final StorageOption PORT =
+  private static final StorageOption PORT =
       StorageOption.port(
           "port",
           8082,
@@ -46,27 +28,6 @@ record HttpSettings(
               + " and `remoting.port` is 0, it is a free one. With `cluster.more-broker-names` or"
               + " `cluster.shards` HTTP is off until it is set; then each broker has the next"
               + " port.");
-
-  private static final StorageOption TLS =
-      StorageOption.choice(
-              "tls",
-              TlsMode.class,
-              "`off`: no TLS. `permissive`: with and without TLS on the same port. `enforced`:"
-                  + " connections without TLS are refused. Unless it is enforced, only this machine"
-                  + " reaches the port, see `allow-insecure-bind`.")
-          .ifUnset("`enforced` with a certificate, else `off`");
-
-  private static final StorageOption CERTIFICATE =
-      StorageOption.path("tls-certificate", "PEM file of the server's certificate chain.")
-          .ifUnset(OTHER_CERTIFICATE);
-
-  static final StorageOption ALLOWED_HOSTS =
-      StorageOption.text(
-              "allowed-hosts",
-              "",
-              "Names, separated by commas, by which clients may call the server where nobody logs"
-                  + " in, and whose pages may ask; `*.name` is every name below it.")
-          .ifUnset("that of `security`");
 
   private static final StorageOption REQUEST =
       StorageOption.size(
@@ -101,15 +62,10 @@ record HttpSettings(
 
   /** All of them, in the order of the manual. */
   static final List<StorageOption> OPTIONS =
-      List.of(
+      PortSettings.options(
           PORT,
-          TLS,
-          CERTIFICATE,
-          ListenerOptions.TLS_KEY.ifUnset(OTHER_CERTIFICATE),
-          ListenerOptions.TLS_RELOAD_INTERVAL,
-          ALLOWED_HOSTS,
-          ListenerOptions.MAX_CONNECTIONS,
-          ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS,
+          "Names, separated by commas, by which clients may call the server where nobody logs"
+              + " in, and whose pages may ask; `*.name` is every name below it.",
           REQUEST,
           UNFINISHED,
           UNSENT,
@@ -137,18 +93,10 @@ record HttpSettings(
   static HttpSettings parse(ProtocolSettings settings) {
     ProtocolOptions options = new ProtocolOptions(PREFIX, settings.options());
     options.refuseUnknown(OPTIONS.stream().map(StorageOption::key).toList());
-    TlsMode tls = tls(options);
+
     long quarter = PlatformDependent.estimateMaxDirectMemory() / 4;
     return new HttpSettings(
-        settings.bindAddress(),
-        settings.advertisedAddress(),
-        options.number(PORT, 0, 65_535),
-        tls == TlsMode.OFF ? Optional.empty() : Optional.of(options.certificate("TLS for HTTP")),
-        tls != TlsMode.ENFORCED,
-        Arrays.stream(options.text(ALLOWED_HOSTS.key(), "").split(",", -1))
-            .map(String::strip)
-            .filter(name -> !name.isEmpty())
-            .toList(),
+        PortSettings.parse(HttpProtocolProvider.ID, settings, options, PORT),
         new Limits(
             options.number(ListenerOptions.MAX_CONNECTIONS, 1, MOST),
             options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MOST),
@@ -157,15 +105,5 @@ record HttpSettings(
             options.size(UNSENT.key(), quarter, 1L << 40),
             options.duration(REQUEST_TIMEOUT),
             options.duration(IDLE)));
-  }
-
-  /** Who has a certificate wants it used. */
-  private static TlsMode tls(ProtocolOptions options) {
-    return options.tls(options.hasCertificate() ? TlsMode.ENFORCED : TlsMode.OFF);
-  }
-
-  /** Whether nobody on the way can read or change what clients send. */
-  static boolean isEncrypted(Map<String, String> options) {
-    return tls(new ProtocolOptions(PREFIX, options)) == TlsMode.ENFORCED;
   }
 }

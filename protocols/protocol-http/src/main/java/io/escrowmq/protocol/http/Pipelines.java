@@ -97,7 +97,7 @@ final class Pipelines extends ChannelInitializer<Channel> {
             "tls-detector",
             new TlsDetector(
                 certificates == null ? null : certificates::current,
-                !node.settings().plain(),
+                !node.settings().port().plain(),
                 node.faults(),
                 HttpSettings.PREFIX))
         .addLast("version", new VersionDetector(new Served(connection)))

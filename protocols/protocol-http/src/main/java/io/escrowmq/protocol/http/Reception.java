@@ -7,7 +7,6 @@ import io.escrowmq.spi.protocol.ClientSoftware;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.protocol.access.ForeignText;
 import io.escrowmq.spi.protocol.http.BasicLogin;
-import io.escrowmq.spi.protocol.http.KnownHosts;
 import io.escrowmq.spi.protocol.http.LoginPace;
 import io.escrowmq.spi.protocol.http.PageRules;
 import io.escrowmq.spi.protocol.security.Authority;
@@ -23,7 +22,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,15 +41,7 @@ final class Reception {
   Reception(HttpNode node, RouteTable routes) {
     this.node = node;
     this.routes = routes;
-    HttpSettings settings = node.settings();
-    this.pages =
-        new PageRules(
-            KnownHosts.of(
-                settings.advertisedAddress(),
-                List.of(settings.bindAddress()),
-                settings.allowedHosts(),
-                Set::of),
-            node.context().services().authority().enforced());
+    this.pages = node.settings().port().pages(node.context().services().authority().enforced());
     this.pace = new LoginPace(node.context().time());
   }
 

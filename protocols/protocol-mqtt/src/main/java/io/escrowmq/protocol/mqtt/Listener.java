@@ -79,13 +79,16 @@ final class Listener implements AutoCloseable {
                     connections.add(channel);
                   }
                 })
-            .bind(settings.bindAddress(), settings.port())
+            .bind(settings.port().bindAddress(), settings.port().number())
             .awaitUninterruptibly();
     if (!binding.isSuccess()) {
       throw new BrokerException(
           ErrorCode.ADDRESS_IN_USE,
           "cannot listen on %s:%s (mqtt): %s"
-              .formatted(settings.bindAddress(), settings.port(), binding.cause().getMessage()),
+              .formatted(
+                  settings.port().bindAddress(),
+                  settings.port().number(),
+                  binding.cause().getMessage()),
           "Stop what uses the port, or choose another with "
               + MqttSettings.PREFIX
               + ".port (0 picks a free one)",
@@ -93,7 +96,9 @@ final class Listener implements AutoCloseable {
     }
     bound = binding.channel();
     int port = ((InetSocketAddress) binding.channel().localAddress()).getPort();
-    context.advertise().accept(AdvertisedAddress.ofListener(settings.advertisedAddress(), port));
+    context
+        .advertise()
+        .accept(AdvertisedAddress.ofListener(settings.port().advertisedAddress(), port));
   }
 
   /**

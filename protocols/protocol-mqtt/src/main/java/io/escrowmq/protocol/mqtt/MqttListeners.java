@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.mqtt;
 
 import io.escrowmq.protocol.net.LaterListeners;
+import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ServerPlan;
@@ -15,7 +16,7 @@ final class MqttListeners implements ListenerRules {
   @Override
   public Map<String, String> options(ListenerPlace place, ServerPlan plan) {
     Map<String, String> options = LATER.options(place, plan);
-    options.putIfAbsent(MqttSettings.ALLOWED_HOSTS.key(), String.join(",", plan.hostNames()));
+    options.putIfAbsent(PortSettings.ALLOWED_HOSTS, String.join(",", plan.hostNames()));
     if (place.broker() > 0) {
       options.put(ENABLED, "false");
     }

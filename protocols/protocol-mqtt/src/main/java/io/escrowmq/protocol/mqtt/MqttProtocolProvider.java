@@ -1,12 +1,14 @@
 package io.escrowmq.protocol.mqtt;
 
 import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.LaterProvider;
+import io.escrowmq.protocol.net.PortSettings;
+import io.escrowmq.protocol.net.ProtocolOptions;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
-import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.storage.StorageOption;
@@ -14,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Serves devices that speak MQTT. Settings are described at {@link MqttSettings}. Thread-safe. */
-public final class MqttProtocolProvider implements ProtocolProvider {
+public final class MqttProtocolProvider implements LaterProvider {
 
   /** Name of the protocol, and the role of its listener. */
   static final String ID = "mqtt";
@@ -31,16 +33,6 @@ public final class MqttProtocolProvider implements ProtocolProvider {
   }
 
   @Override
-  public boolean namesCallers() {
-    return true;
-  }
-
-  @Override
-  public boolean namesBrokersByAddress() {
-    return false;
-  }
-
-  @Override
   public List<StorageOption> options() {
     return MqttSettings.OPTIONS;
   }
@@ -52,7 +44,7 @@ public final class MqttProtocolProvider implements ProtocolProvider {
 
   @Override
   public boolean isProtected(Map<String, String> options) {
-    return MqttSettings.isEncrypted(options);
+    return PortSettings.isEncrypted(new ProtocolOptions(MqttSettings.PREFIX, options));
   }
 
   @Override

@@ -17,7 +17,6 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
-import io.escrowmq.spi.protocol.http.KnownHosts;
 import io.escrowmq.spi.protocol.http.LoginPace;
 import io.escrowmq.spi.protocol.http.PageRules;
 import io.escrowmq.spi.protocol.security.Authority;
@@ -26,10 +25,8 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,17 +53,10 @@ final class MqttServer implements ProtocolServer {
     DevicePlace place = context.devices();
     Authority authority = context.services().authority();
     this.certificates =
-        settings.certificate().map(files -> new Certificates(files, it -> it)).orElse(null);
+        settings.port().certificate().map(files -> new Certificates(files, it -> it)).orElse(null);
     this.relayKey = place.cluster().map(MqttServer::keyOf);
     this.packets = memory.part(settings.limits().unfinishedBytes());
-    this.pages =
-        new PageRules(
-            KnownHosts.of(
-                settings.advertisedAddress(),
-                List.of(settings.bindAddress()),
-                settings.allowedHosts(),
-                Set::of),
-            authority.enforced());
+    this.pages = settings.port().pages(authority.enforced());
     this.listener = new Listener(settings, relayKey.isPresent());
     DeviceTopics topics =
         new DeviceTopics(
@@ -115,12 +105,15 @@ final class MqttServer implements ProtocolServer {
     Certificates shown = certificates;
     if (shown != null) {
       node.settings()
+          .port()
           .certificate()
           .ifPresent(
               files -> listener.threads.everyBlocking(files.reloadInterval(), shown::refresh));
     }
     String tls =
-        shown == null ? "" : node.settings().plain() ? ", with and without TLS" : ", with TLS";
+        shown == null
+            ? ""
+            : node.settings().port().plain() ? ", with and without TLS" : ", with TLS";
     listener.accept(tls + (relayKey.isPresent() ? ", for the servers of the cluster" : ""));
   }
 
@@ -137,7 +130,7 @@ final class MqttServer implements ProtocolServer {
         new Intake(node, packets, client, decoder, connection),
         new TlsDetector(
             certificates == null ? null : certificates::current,
-            !settings.plain(),
+            !settings.port().plain(),
             node.faults(),
             MqttSettings.PREFIX,
             settings.limits().connect()),

@@ -1,34 +1,16 @@
 package io.escrowmq.protocol.mqtt;
 
 import io.escrowmq.protocol.net.ListenerOptions;
+import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;
-import io.escrowmq.protocol.net.TlsFiles;
-import io.escrowmq.protocol.net.TlsMode;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.storage.StorageOption;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
-/**
- * What an operator set for this protocol.
- *
- * @param certificate present where connections are encrypted
- * @param plain whether connections may do without encryption
- * @param allowedHosts names by which browsers may call the server
- */
-record MqttSettings(
-    String bindAddress,
-    String advertisedAddress,
-    int port,
-    Optional<TlsFiles> certificate,
-    boolean plain,
-    List<String> allowedHosts,
-    int eventLoops,
-    Limits limits) {
+/** What an operator set for this protocol. */
+record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
 
   /** What every key begins with, without the dot. */
   static final String PREFIX = "escrowmq.mqtt";
@@ -38,7 +20,6 @@ record MqttSettings(
   /** What the length of a packet can say. */
   private static final int LARGEST_PACKET = 0x0FFF_FFFF;
 
-  private static final String OTHER_CERTIFICATE = "that of `remoting`";
   private static final String MEMORY =
       "an eighth of the direct memory, which is as large as the heap";
 
@@ -51,24 +32,6 @@ record MqttSettings(
               + " not set and `remoting.port` is 0, it is a free one. With"
               + " `cluster.more-broker-names` or `cluster.shards` MQTT is off until it is set; with"
               + " shards, servers pass connections on to each other at the next port.");
-  private static final StorageOption TLS =
-      StorageOption.choice(
-              "tls",
-              TlsMode.class,
-              "`off`: no TLS. `permissive`: with and without TLS on the same port. `enforced`:"
-                  + " connections without TLS are refused. Unless it is enforced, only this machine"
-                  + " reaches the port, see `allow-insecure-bind`.")
-          .ifUnset("`enforced` with a certificate, else `off`");
-  private static final StorageOption CERTIFICATE =
-      StorageOption.path("tls-certificate", "PEM file of the server's certificate chain.")
-          .ifUnset(OTHER_CERTIFICATE);
-  static final StorageOption ALLOWED_HOSTS =
-      StorageOption.text(
-              "allowed-hosts",
-              "",
-              "Names, separated by commas, whose pages may open a WebSocket where nobody logs in, and"
-                  + " by which they may call the server; `*.name` is every name below it.")
-          .ifUnset("that of `security`");
   private static final StorageOption PACKET =
       StorageOption.size(
           "max-packet-size",
@@ -100,15 +63,10 @@ record MqttSettings(
 
   /** All of them, in the order of the manual. */
   static final List<StorageOption> OPTIONS =
-      List.of(
+      PortSettings.options(
           PORT,
-          TLS,
-          CERTIFICATE,
-          ListenerOptions.TLS_KEY.ifUnset(OTHER_CERTIFICATE),
-          ListenerOptions.TLS_RELOAD_INTERVAL,
-          ALLOWED_HOSTS,
-          ListenerOptions.MAX_CONNECTIONS,
-          ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS,
+          "Names, separated by commas, whose pages may open a WebSocket where nobody logs in, and"
+              + " by which they may call the server; `*.name` is every name below it.",
           SESSIONS,
           PACKET,
           UNFINISHED,
@@ -134,18 +92,10 @@ record MqttSettings(
   static MqttSettings parse(ProtocolSettings settings) {
     ProtocolOptions options = new ProtocolOptions(PREFIX, settings.options());
     options.refuseUnpublished(OPTIONS);
-    TlsMode tls = tls(options);
+
     long eighth = PlatformDependent.estimateMaxDirectMemory() / 8;
     return new MqttSettings(
-        settings.bindAddress(),
-        settings.advertisedAddress(),
-        options.number(PORT, 0, 65_535),
-        tls == TlsMode.OFF ? Optional.empty() : Optional.of(options.certificate("TLS for MQTT")),
-        tls != TlsMode.ENFORCED,
-        Arrays.stream(options.text(ALLOWED_HOSTS.key(), "").split(",", -1))
-            .map(String::strip)
-            .filter(name -> !name.isEmpty())
-            .toList(),
+        PortSettings.parse(MqttProtocolProvider.ID, settings, options, PORT),
         options.eventLoops(),
         new Limits(
             options.number(ListenerOptions.MAX_CONNECTIONS, 1, MOST),
@@ -155,15 +105,5 @@ record MqttSettings(
             options.size(UNFINISHED.key(), eighth, 1L << 40),
             options.size(UNSENT.key(), eighth, 1L << 40),
             options.duration(CONNECT_TIMEOUT)));
-  }
-
-  /** Who has a certificate wants it used. */
-  private static TlsMode tls(ProtocolOptions options) {
-    return options.tls(options.hasCertificate() ? TlsMode.ENFORCED : TlsMode.OFF);
-  }
-
-  /** Whether nobody on the way can read or change what clients send. */
-  static boolean isEncrypted(Map<String, String> options) {
-    return tls(new ProtocolOptions(PREFIX, options)) == TlsMode.ENFORCED;
   }
 }
