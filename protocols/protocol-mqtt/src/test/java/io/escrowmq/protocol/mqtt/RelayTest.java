@@ -2,6 +2,7 @@ package io.escrowmq.protocol.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.dev.mqtt.Device;
 import io.escrowmq.dev.mqtt.Greeting;
@@ -14,7 +15,10 @@ import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.ServerPlan;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import io.escrowmq.spi.storage.TimeSource;
+import io.netty.channel.epoll.Epoll;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +76,10 @@ final class RelayTest {
             _ -> {},
             new DevicePlace(Optional.empty(), Optional.of(known)));
     ProtocolSettings settings =
-        new ProtocolSettings("127.0.0.1", "127.0.0.1", Map.of("port", "0", "event-loops", "1"));
+        new ProtocolSettings(
+            "127.0.0.1",
+            "127.0.0.1",
+            Map.of("port", "0", "event-loops", "1", "connect-timeout", "10m"));
     return broker
         .closing(new MqttProtocolProvider().start(settings, context))
         .endpoints()
@@ -125,6 +132,21 @@ final class RelayTest {
     cluster.address = Optional.of(front);
 
     assertThat(device.read()).isEmpty();
+  }
+
+  @Test
+  void aClientThatGivesUpLeavesNoConnectionToABusyBroker() throws Exception {
+    assumeTrue(Epoll.isAvailable(), "without epoll, a client counts until it is read");
+    try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      busy.setSoTimeout(60_000);
+      cluster.address = Optional.of((InetSocketAddress) busy.getLocalSocketAddress());
+      Device device = broker.closing(Device.greeting(front(cluster), Greeting.of("")));
+      Device passed = broker.closing(new Device(busy.accept(), 5));
+
+      device.close();
+
+      assertThat(passed.read()).isEmpty();
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.mqtt.relay;
 
 import io.escrowmq.device.topics.Refusals;
+import io.escrowmq.protocol.net.ListenerThreads;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
@@ -114,10 +115,12 @@ public final class Relay {
     Channel broker = connecting.channel();
     passed.put(broker, target);
     var _ = connecting.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    handshake.giveUpAfter(patience, broker);
+    // No limit counts the connection of a client that has left, and it may try again and again.
     var _ =
         client
-            .eventLoop()
-            .schedule(() -> handshake.giveUp(broker), patience.toMillis(), TimeUnit.MILLISECONDS);
+            .closeFuture()
+            .addListener(_ -> handshake.giveUpAfter(ListenerThreads.LAST_BYTES, broker));
     var _ =
         broker
             .closeFuture()
@@ -150,7 +153,16 @@ public final class Relay {
       this.from = from;
     }
 
-    void giveUp(Channel broker) {
+    void giveUpAfter(Duration time, Channel broker) {
+      if (!done && broker.isOpen()) {
+        var _ =
+            broker
+                .eventLoop()
+                .schedule(() -> giveUp(broker), time.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    }
+
+    private void giveUp(Channel broker) {
       if (!done) {
         var _ = broker.close();
       }
