@@ -10,8 +10,14 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class SerializationFailures {
 
-  /** With its pauses, more than a second of nothing but such failures. */
-  private static final int MOST_ATTEMPTS = 50;
+  /**
+   * With the pauses, more than a second of nothing but such failures. They are many because a batch
+   * has up to thirty statements, each of which can fail: if one of ten does, one of twenty attempts
+   * gets through.
+   */
+  private static final int MOST_ATTEMPTS = 400;
+
+  private static final long LONGEST_PAUSE_MS = 3;
 
   private SerializationFailures() {}
 
@@ -35,7 +41,7 @@ public final class SerializationFailures {
   }
 
   /**
-   * True, after a pause that grows with the attempts, if a failure is worth another one.
+   * True, after a short pause, if a failure is worth another one.
    *
    * @param attempt the one that failed, from 1
    */
@@ -43,7 +49,7 @@ public final class SerializationFailures {
     if (!SqlFailure.isSerializationFailure(failure) || attempt >= MOST_ATTEMPTS) {
       return false;
     }
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(attempt - 1L));
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(attempt - 1L, LONGEST_PAUSE_MS)));
     return true;
   }
 }
