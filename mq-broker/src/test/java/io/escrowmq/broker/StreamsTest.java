@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -149,7 +150,10 @@ final class StreamsTest {
     return streams()
         .state(
             new ReadState(
-                application, ID, List.of(new ReadState.Range(new byte[] {0}, new byte[0], 1_000))))
+                application,
+                ID,
+                List.of(),
+                List.of(new ReadState.Range(new byte[] {0}, new byte[0], 1_000))))
         .pages()
         .getFirst()
         .rows();
@@ -202,6 +206,25 @@ final class StreamsTest {
     assertThat(take("app", other, List.of())).hasSize(3);
     assertThat(send(late)).isEqualTo(Commit.Verdict.FENCED);
     assertThat(fixture.bodies("out", 0)).isEmpty();
+  }
+
+  @Test
+  void anOwnerGetsNoStateThatAnotherMayHaveWrittenOrThatIsOlderThanItsOwn() {
+    TaskRow row = taken("app", PARTITION);
+    Function<TaskRow, ReadState.Answer> read =
+        known ->
+            streams()
+                .state(
+                    new ReadState(
+                        "app",
+                        ID,
+                        List.of(Take.Held.of(known)),
+                        List.of(ReadState.Range.only(key(0)))));
+    assertThat(read.apply(next(row))).isEqualTo(ReadState.Answer.FENCED);
+    send(commit("app", row, newRows(0, 1, 1)));
+    assertThat(read.apply(row).pages().getFirst().rows()).hasSize(1);
+    taken("app", PARTITION);
+    assertThat(read.apply(next(row))).isEqualTo(ReadState.Answer.FENCED);
   }
 
   @Test

@@ -3,12 +3,15 @@ package io.escrowmq.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.streams.runtime.Instance;
 import io.escrowmq.streams.runtime.MemoryBroker;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -331,6 +334,57 @@ final class FailuresTest {
     assertThat(lab.texts("more")).containsExactly("1");
     assertThat(old.tasks()).isEmpty();
     assertThat(old.trouble()).get().asString().contains("another topology has started");
+  }
+
+  @Test
+  void aReplacedInstanceDoesNotTellItsTopologyToANewBroker() {
+    Lab lab = new Lab(1, "in");
+    Instance old = lab.start(version("in", it -> it.count("counts")), OnPoison.STOP);
+    Instance next = lab.start(version("in", it -> it.count("more").to("more")), OnPoison.STOP);
+    lab.settle();
+    lab.brokers.add(new MemoryBroker("later", () -> Instant.EPOCH));
+    lab.broker(1).createTopic("in", 1);
+    lab.broker(1).append("in", 0, "", 0, TEXT.encode("a"));
+    assertThat(next.meet()).hasSize(1);
+    assertThat(old.meet()).isEmpty();
+    lab.settle();
+    assertThat(lab.texts("more")).containsExactly("1");
+  }
+
+  @Test
+  void aFunctionThatHangsForFiveMinutesLetsItsLeaseEnd() {
+    Lab lab = new Lab(1, "in");
+    AtomicInteger takes = new AtomicInteger();
+    lab.network =
+        broker ->
+            new RoughRequests(broker, RoughRequests.Weather.calm()) {
+              @Override
+              public CompletionStage<Take.Answer> take(Take request) {
+                takes.incrementAndGet();
+                return super.take(request);
+              }
+            };
+    List<String> renewals = new ArrayList<>();
+    topology.stream("in", TEXT)
+        .filter(event -> {
+          for (int minutes : new int[] {4, 2}) {
+            lab.steadyMs += Duration.ofMinutes(minutes).toMillis();
+            takes.set(0);
+            lab.workers().get(0).stay();
+            renewals.add(
+                takes.get() + " " + lab.instances.get("member-1").trouble().orElse("well"));
+          }
+          return true;
+        })
+        .to("out");
+    lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
+    Instance instance = lab.start(topology, OnPoison.STOP);
+    lab.settle();
+    assertThat(renewals)
+        .containsExactly(
+            "1 well",
+            "0 a function has not returned for five minutes, so the tasks on broker-0 are given up");
+    assertThat(instance.trouble()).isEmpty();
   }
 
   @Test

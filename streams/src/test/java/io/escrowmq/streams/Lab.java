@@ -10,9 +10,11 @@ import io.escrowmq.streams.runtime.MemoryBroker;
 import io.escrowmq.streams.runtime.Settings;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Brokers in memory and instances on them, all driven by the test's thread. */
@@ -32,7 +34,7 @@ final class Lab {
   /** How far the clocks of instances are behind that of brokers. */
   long behindMs;
 
-  private long steadyMs;
+  long steadyMs;
   private int started;
 
   Lab(int brokerCount, String... topics) {
@@ -50,14 +52,16 @@ final class Lab {
 
   Instance start(Topology topology, OnPoison poison) {
     String member = "member-" + ++started;
-    List<StreamRequests> doors = brokers.stream().map(it -> network.apply(it)).toList();
+    Map<MemoryBroker, StreamRequests> known = new HashMap<>();
+    Supplier<List<StreamRequests>> doors =
+        () -> brokers.stream().map(it -> known.computeIfAbsent(it, network)).toList();
     Settings settings =
         Streams.connect("test:1")
             .onPoison(poison)
             .memory(memoryBytes)
             .settings(member, PARTITIONS, () -> Instant.ofEpochMilli(nowMs - behindMs));
     Instance instance =
-        new Instance(((Graph) topology).compile(poison), settings, () -> doors, () -> steadyMs);
+        new Instance(((Graph) topology).compile(poison), settings, doors, () -> steadyMs);
     instance.meet();
     instances.put(member, instance);
     return instance;

@@ -38,12 +38,23 @@ final class RandomTopologyTest {
   }
 
   @Test
+  void anInstanceThatHasLostAPartitionDoesNotWorkOnItsSuccessorsState() {
+    run(537);
+  }
+
+  @Test
   @Tag("campaign")
   void twoThousandDo() {
     long first = Long.getLong("escrowmq.seed", new Random().nextInt());
     System.out.println("random topologies from seed " + first);
     LongStream.range(first, first + Integer.getInteger("escrowmq.rounds", 2_000))
-        .forEach(RandomTopologyTest::run);
+        .forEach(seed -> {
+          try {
+            run(seed);
+          } catch (AssertionError e) {
+            throw new AssertionError("seed " + seed, e);
+          }
+        });
   }
 
   private static void run(long seed) {

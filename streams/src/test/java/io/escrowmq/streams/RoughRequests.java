@@ -1,5 +1,7 @@
 package io.escrowmq.streams;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.escrowmq.stream.coordinator.ByteReader;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
@@ -19,7 +21,7 @@ import java.util.function.Supplier;
 /**
  * A network that delays, repeats and loses. Its answers come when they are waited for, or pumped.
  */
-final class RoughRequests implements StreamRequests {
+class RoughRequests implements StreamRequests {
   private final StreamRequests broker;
   private final Weather weather;
 
@@ -31,6 +33,12 @@ final class RoughRequests implements StreamRequests {
 
     Weather(Random random) {
       this.random = random;
+    }
+
+    static Weather calm() {
+      Weather weather = new Weather(new Random(0));
+      weather.rough = false;
+      return weather;
     }
 
     private boolean chance(int percent) {
@@ -128,11 +136,13 @@ final class RoughRequests implements StreamRequests {
                     it.after(),
                     weather.chance(30) ? Math.min(it.most(), 2) : it.most()))
             .toList();
-    return broker.state(new ReadState(request.application(), request.id(), few));
+    return broker.state(new ReadState(request.application(), request.id(), request.owned(), few));
   }
 
   @Override
   public CompletionStage<Commit.Verdict> commit(Commit request) {
+    // Also of an instance that has lost its tasks: it would tell its operator of a fault.
+    assertThat(request.tasks()).as("parked tasks").noneMatch(it -> it.row().stop().isPresent());
     byte[] bytes = request.bytes();
     return rough(() -> broker.commit(Commit.read(new ByteReader(bytes))));
   }

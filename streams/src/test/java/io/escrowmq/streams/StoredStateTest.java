@@ -60,7 +60,8 @@ final class StoredStateTest {
     lab.settle();
 
     ReadState all =
-        new ReadState("stored", "", List.of(new ReadState.Range(new byte[0], new byte[0], 100)));
+        new ReadState(
+            "stored", "", List.of(), List.of(new ReadState.Range(new byte[0], new byte[0], 100)));
     assertThat(
             lab.broker(0).state(all).toCompletableFuture().join().pages().get(0).rows().stream()
                 .map(it ->

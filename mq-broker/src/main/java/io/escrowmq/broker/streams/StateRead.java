@@ -3,6 +3,7 @@ package io.escrowmq.broker.streams;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.stream.coordinator.StreamRefusal;
@@ -31,14 +32,16 @@ final class StateRead {
     this.prefix = StreamTables.prefix(application).toArray();
   }
 
-  ReadState.Answer answer(List<ReadState.Range> ranges) {
+  ReadState.Answer answer(ReadState request) {
+    List<ReadState.Range> ranges = request.ranges();
     if (ranges.size() > ReadState.MOST_RANGES
+        || request.owned().size() > Layout.PARTITIONS
         || ranges.stream()
             .anyMatch(it ->
                 Math.max(it.prefix().length, it.after().length) > StreamLimits.ROW_KEY_BYTES)) {
       throw new StreamRefusal(
-          "a request reads at most %s ranges, with keys of %s bytes"
-              .formatted(ReadState.MOST_RANGES, StreamLimits.ROW_KEY_BYTES),
+          "a request reads at most %s ranges of %s partitions, with keys of %s bytes"
+              .formatted(ReadState.MOST_RANGES, Layout.PARTITIONS, StreamLimits.ROW_KEY_BYTES),
           "Ask for less.");
     }
     while (pages.size() < ranges.size() && !isFull()) {

@@ -166,8 +166,13 @@ public final class StreamEngine implements StreamServices {
   public ReadState.Answer state(ReadState request) {
     return serve(() -> {
       KnownApplication application = applications.require(request.application(), request.id());
-      return new StateRead(world.side().storage().tables(), application.name())
-          .answer(request.ranges());
+      ReadState.Answer answer =
+          new StateRead(world.side().storage().tables(), application.name()).answer(request);
+      List<TaskName> names = request.owned().stream().map(Take.Held::name).toList();
+      return names.isEmpty()
+              || request.isOwned(world.tables().tasks(application.name(), names).rows())
+          ? answer
+          : ReadState.Answer.FENCED;
     });
   }
 

@@ -1,13 +1,15 @@
 package io.escrowmq.stream.coordinator;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * Reads rows of an application's state on one broker. The first byte of a key is its partition.
  *
  * @param id of the {@link Layout}
+ * @param owned the partitions as their owner last committed them; none for who only looks
  */
-public record ReadState(String application, String id, List<Range> ranges) {
+public record ReadState(String application, String id, List<Take.Held> owned, List<Range> ranges) {
   /** Most ranges of a request. */
   public static final int MOST_RANGES = 4_096;
 
@@ -51,9 +53,13 @@ public record ReadState(String application, String id, List<Range> ranges) {
   /**
    * The answer.
    *
-   * @param pages of the first ranges, at least of one; the others have to be asked again
+   * @param pages of the first ranges, at least of one; the others have to be asked again. None if a
+   *     partition is no longer as its owner knows it
    */
   public record Answer(List<Page> pages) {
+
+    public static final Answer FENCED = new Answer(List.of());
+
     public byte[] bytes() {
       return new ByteWriter(4096)
           .list(
@@ -70,10 +76,24 @@ public record ReadState(String application, String id, List<Range> ranges) {
     }
   }
 
+  /**
+   * True if nobody else has written the partitions, and the broker has all that their owner has.
+   *
+   * @param stored the rows of their tasks, read after the state
+   */
+  public boolean isOwned(Map<TaskName, TaskRow> stored) {
+    return owned.stream()
+        .allMatch(held -> {
+          TaskRow row = stored.get(held.name());
+          return row != null && row.epoch() == held.epoch() && row.commit() >= held.commit();
+        });
+  }
+
   public byte[] bytes() {
     return new ByteWriter(64 + 32 * ranges.size())
         .text(application)
         .text(id)
+        .list(owned, Take.Held::write)
         .list(ranges, (it, out) -> out.bytes(it.prefix()).bytes(it.after()).number(it.most()))
         .toArray();
   }
@@ -82,6 +102,7 @@ public record ReadState(String application, String id, List<Range> ranges) {
     return new ReadState(
         in.text(),
         in.text(),
+        in.list(Take.Held::read),
         in.list(it -> new Range(it.bytes(), it.bytes(), it.between(0, MOST_ROWS))));
   }
 }

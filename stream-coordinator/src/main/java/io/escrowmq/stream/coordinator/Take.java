@@ -33,6 +33,15 @@ public record Take(
     public static Held of(TaskRow row) {
       return new Held(row.name(), row.epoch(), row.commit());
     }
+
+    void write(ByteWriter out) {
+      name.write(out);
+      out.number(epoch).number(commit);
+    }
+
+    static Held read(ByteReader in) {
+      return new Held(TaskName.read(in), in.number(), in.number());
+    }
   }
 
   /**
@@ -63,12 +72,7 @@ public record Take(
         .text(member)
         .text(wish.name())
         .number(leaseMs)
-        .list(
-            held,
-            (it, out) -> {
-              it.name().write(out);
-              out.number(it.epoch()).number(it.commit());
-            })
+        .list(held, Held::write)
         .toArray();
   }
 
@@ -80,6 +84,6 @@ public record Take(
         in.text(),
         Wish.valueOf(in.text()),
         in.between(100, 600_000),
-        in.list(it -> new Held(TaskName.read(it), it.number(), it.number())));
+        in.list(Held::read));
   }
 }

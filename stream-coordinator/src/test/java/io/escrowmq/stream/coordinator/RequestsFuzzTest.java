@@ -84,7 +84,9 @@ final class RequestsFuzzTest {
                     true,
                     List.of(new ReadEvents.Cursor("in", false, 1, 2, 3, 4, 5)))
                 .bytes(),
-            new ReadState("app", "id", List.of(ReadState.Range.only(key))).bytes(),
+            new ReadState(
+                    "app", "id", List.of(Take.Held.of(row)), List.of(ReadState.Range.only(key)))
+                .bytes(),
             new Commit(
                     "app",
                     "id",

@@ -47,7 +47,7 @@ final class Cycles {
     this.routing = new Routing(world.program(), world.layout().partitions());
     this.poisons = new Poisons(world.settings(), world.program().application());
     this.memory =
-        new Memory(world.stored(), () -> world.settings().memoryBytes() / world.brokers().size());
+        new Memory(world::stored, () -> world.settings().memoryBytes() / world.brokers().size());
   }
 
   void serve(Collection<Task> tasks) {

@@ -300,6 +300,7 @@ public final class Instance {
     return new StoredState(
         requireNonNull(brokers.get(layout().homeOf(partition))),
         program.application(),
-        layout().id());
+        layout().id(),
+        List.of());
   }
 }

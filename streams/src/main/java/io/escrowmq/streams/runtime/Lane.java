@@ -83,8 +83,8 @@ final class Lane {
       return requireNonNull(brokers.get(name));
     }
 
-    StoredState stored() {
-      return new StoredState(broker(home), program.application(), layout.id());
+    StoredState stored(List<Take.Held> owned) {
+      return new StoredState(broker(home), program.application(), layout.id(), owned);
     }
 
     <T> CompletableFuture<T> waking(CompletionStage<T> answer) {
@@ -158,6 +158,9 @@ final class Lane {
         recovered();
       }
       return worked;
+    } catch (StoredState.Fenced e) {
+      fenced();
+      return true;
     } catch (RuntimeException e) {
       // The top of the lane: whatever went wrong, the broker has all that counts.
       forget();
@@ -243,11 +246,7 @@ final class Lane {
     }
     sent.verdict = null;
     if (Answers.await(verdict) == Commit.Verdict.FENCED) {
-      log.info(
-          "{} has lost tasks on {} to another instance, and asks for its share",
-          world.program().application(),
-          world.home());
-      forget();
+      fenced();
       return false;
     }
     sent.committedCycle = sent.cycle;
@@ -305,6 +304,14 @@ final class Lane {
   private void serve() {
     feeds.values().forEach(feed -> feed.serve(tasks.values()));
     cycles.serve(tasks.values());
+  }
+
+  private void fenced() {
+    log.info(
+        "{} has lost tasks on {} to another instance, and asks for its share",
+        world.program().application(),
+        world.home());
+    forget();
   }
 
   private void forget() {

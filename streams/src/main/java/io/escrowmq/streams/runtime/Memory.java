@@ -1,23 +1,26 @@
 package io.escrowmq.streams.runtime;
 
 import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.Take;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Brings the state of keys into a lane's memory, and keeps that within its limit. For one thread.
  */
 final class Memory {
-  private final StoredState stored;
+  private final Function<List<Take.Held>, StoredState> broker;
   private final LongSupplier limitBytes;
   private final Set<Wanted> wanted = new LinkedHashSet<>();
 
   private record Wanted(StorePart part, Key key) {}
 
-  Memory(StoredState stored, LongSupplier limitBytes) {
-    this.stored = stored;
+  Memory(Function<List<Take.Held>, StoredState> broker, LongSupplier limitBytes) {
+    this.broker = broker;
     this.limitBytes = limitBytes;
   }
 
@@ -41,6 +44,7 @@ final class Memory {
     wanted.clear();
     List<ReadState.Range> ranges =
         all.stream().map(it -> it.part().store.range(it.part().partition(), it.key())).toList();
+    StoredState stored = stored(all.stream().map(Wanted::part));
     long bytes = 0;
     int next = 0;
     while (next < all.size()) {
@@ -58,6 +62,10 @@ final class Memory {
     }
   }
 
+  private StoredState stored(Stream<StorePart> parts) {
+    return broker.apply(parts.map(it -> it.task).distinct().map(Task::heldAsCommitted).toList());
+  }
+
   /** A cycle was given up. */
   void wantNothing() {
     wanted.clear();
@@ -66,8 +74,8 @@ final class Memory {
   /** Reads the next timers of these; only while nothing is uncommitted. Blocks. */
   void loadTimers(List<StorePart> parts) {
     List<ReadState.Page> pages =
-        stored.pages(
-            parts.stream().map(it -> it.timers.nextPage(it.store, it.partition())).toList());
+        stored(parts.stream())
+            .pages(parts.stream().map(it -> it.timers.nextPage(it.store, it.partition())).toList());
     for (int i = 0; i < parts.size(); i++) {
       parts.get(i).timers.add(parts.get(i).store, pages.get(i));
     }

@@ -214,7 +214,10 @@ public final class MemoryBroker implements StreamRequests {
 
   @Override
   public CompletionStage<ReadState.Answer> state(ReadState request) {
-    return answer(() -> new ReadState.Answer(request.ranges().stream().map(this::page).toList()));
+    return answer(() ->
+        request.isOwned(tasks)
+            ? new ReadState.Answer(request.ranges().stream().map(this::page).toList())
+            : ReadState.Answer.FENCED);
   }
 
   private ReadState.Page page(ReadState.Range range) {

@@ -2,11 +2,25 @@ package io.escrowmq.streams.runtime;
 
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.stream.coordinator.Take;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads what a broker has of an application's state. Thread-safe; blocks. */
-record StoredState(StreamRequests broker, String application, String id) {
+/**
+ * Reads what a broker has of an application's state. Thread-safe; blocks.
+ *
+ * @param owned see {@link ReadState}
+ */
+record StoredState(StreamRequests broker, String application, String id, List<Take.Held> owned) {
+
+  /** Another instance has taken a partition, so its rows need not fit what is in memory. */
+  static final class Fenced extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Fenced() {
+      super(null, null, false, false);
+    }
+  }
 
   /** A page for each range. */
   List<ReadState.Page> pages(List<ReadState.Range> ranges) {
@@ -20,7 +34,12 @@ record StoredState(StreamRequests broker, String application, String id) {
   /** Pages of the first ranges, as many as one answer has. */
   List<ReadState.Page> some(List<ReadState.Range> ranges) {
     List<ReadState.Range> asked = ranges.subList(0, Math.min(ranges.size(), ReadState.MOST_RANGES));
-    return Answers.await(broker.state(new ReadState(application, id, asked))).pages();
+    List<ReadState.Page> pages =
+        Answers.await(broker.state(new ReadState(application, id, owned, asked))).pages();
+    if (pages.isEmpty()) {
+      throw new Fenced();
+    }
+    return pages;
   }
 
   /** All rows of a range, of which this is the first page. */

@@ -110,6 +110,10 @@ final class Task {
     return Take.Held.of(row);
   }
 
+  Take.Held heldAsCommitted() {
+    return Take.Held.of(committed);
+  }
+
   /** A broker of which its row has a position, and that is not among these. */
   static Optional<String> missingBroker(TaskRow row, Set<String> brokers) {
     return row.progress().positions().keySet().stream()

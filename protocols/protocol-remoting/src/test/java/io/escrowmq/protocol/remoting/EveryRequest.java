@@ -112,7 +112,7 @@ final class EveryRequest {
     return switch (code) {
       case RequestCodes.TAKE_TASKS ->
           new Take(GROUP, "x", 0, "x", Take.Wish.SHARE, 100, List.of()).bytes();
-      case RequestCodes.READ_STATE -> new ReadState(GROUP, "x", List.of()).bytes();
+      case RequestCodes.READ_STATE -> new ReadState(GROUP, "x", List.of(), List.of()).bytes();
       case RequestCodes.READ_EVENTS -> new ReadEvents(GROUP, "x", 0, 0, false, List.of()).bytes();
       case RequestCodes.OPEN_STREAMS ->
           new Open(
