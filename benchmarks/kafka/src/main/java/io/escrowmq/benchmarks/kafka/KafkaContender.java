@@ -6,6 +6,7 @@ import io.escrowmq.benchmarks.streams.shared.Conditions;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.Job;
 import io.escrowmq.benchmarks.streams.shared.Results;
+import io.escrowmq.spi.storage.Message;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -30,6 +31,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -149,8 +151,25 @@ final class KafkaContender implements Contender {
   @Override
   public void createTopic(String topic) throws ExecutionException, InterruptedException {
     admin.createTopics(List.of(new NewTopic(topic, conditions.queues(), (short) 1))).all().get();
-    // Waits until its partitions have their leader.
-    var _ = admin.listOffsets(ends(topic)).all().get();
+    long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+    while (!hasLeaders(topic)) {
+      if (broker.waitFor(Duration.ofMillis(20)) || System.nanoTime() - deadline > 0) {
+        throw new IllegalStateException("Kafka's broker does not serve the topic " + topic);
+      }
+    }
+  }
+
+  /** The broker hears of a topic a moment after the controller has made it. */
+  private boolean hasLeaders(String topic) throws ExecutionException, InterruptedException {
+    try {
+      var _ = admin.listOffsets(ends(topic)).all().get();
+      return true;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   private Map<TopicPartition, OffsetSpec> ends(String topic) {
