@@ -22,7 +22,10 @@ public final class Ids {
 
   private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
+  private static final HexFormat UPPER_HEX = HexFormat.of().withUpperCase();
+
   private final long base;
+  private final String baseDigits;
   private final AtomicLong counter;
 
   /** Apart from the counter: used for every other message, that would reach every other queue. */
@@ -31,6 +34,7 @@ public final class Ids {
   public Ids(Randomness random) {
     ByteBuffer seed = ByteBuffer.wrap(random.bytes(2 * Long.BYTES));
     this.base = seed.getLong();
+    this.baseDigits = UPPER_HEX.toHexDigits(base);
     this.counter = new AtomicLong(seed.getLong());
   }
 
@@ -41,9 +45,7 @@ public final class Ids {
 
   /** A unique key for a message whose client gave none: 32 upper-case hexadecimal digits. */
   public String uniqueKey() {
-    HexFormat hex = HexFormat.of();
-    String text = hex.toHexDigits(base) + hex.toHexDigits(counter.getAndIncrement());
-    return text.toUpperCase(Locale.ROOT);
+    return baseDigits.concat(UPPER_HEX.toHexDigits(counter.getAndIncrement()));
   }
 
   /**
