@@ -62,7 +62,7 @@ public final class Key implements Comparable<Key> {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof Key that && Arrays.equals(bytes, that.bytes);
+    return this == other || other instanceof Key that && Arrays.equals(bytes, that.bytes);
   }
 
   @Override

@@ -21,6 +21,12 @@ public final class KeyState {
   /** The number of the last cycle that changed it. */
   long changedIn = -1;
 
+  /** How the cycle in hand has changed it, if it has. */
+  StateChanges.@Nullable Changed changed;
+
+  /** True if it was used since memory was last short. */
+  boolean used;
+
   /** When its timer is due. */
   long dueMs = Store.NEVER;
 

@@ -26,11 +26,14 @@ final class Outputs {
   record Latest(String topic, Store table, Key key, Object window) {}
 
   /** Either a whole message, or the newest value of a row. */
-  private static final class Entry {
+  static final class Entry {
     private final Commit.@Nullable Output whole;
     private final @Nullable Latest row;
     private long timeMs;
     private byte[] body;
+
+    /** Of the row's key, if the cycle has changed it. */
+    private StateChanges.@Nullable Changed key;
 
     private Entry(Commit.@Nullable Output whole, @Nullable Latest row, long timeMs, byte[] body) {
       this.whole = whole;
@@ -67,8 +70,10 @@ final class Outputs {
     add(new Entry(output, null, output.timeMs(), output.body()));
   }
 
-  void addLatest(Latest row, long timeMs, byte[] body) {
-    add(new Entry(null, row, timeMs, body));
+  void addLatest(Latest row, StateChanges.@Nullable Changed key, long timeMs, byte[] body) {
+    Entry entry = new Entry(null, row, timeMs, body);
+    entry.key = key;
+    add(entry);
   }
 
   private void add(Entry entry) {
@@ -111,7 +116,7 @@ final class Outputs {
   void keepEvent() {
     for (int i = 0; i < ofEvent.size(); i++) {
       Entry entry = ofEvent.get(i);
-      Entry earlier = entry.row == null ? null : latest.putIfAbsent(entry.row, entry);
+      Entry earlier = entry.row == null ? null : earlier(entry.row, entry);
       if (earlier == null) {
         kept.add(entry);
         bytes += entry.sizeBytes();
@@ -122,6 +127,19 @@ final class Outputs {
       }
     }
     undoEvent();
+  }
+
+  /** The entry that the row has; if it has none, it gets this one. */
+  private @Nullable Entry earlier(Latest row, Entry entry) {
+    StateChanges.Changed key = entry.key;
+    if (key != null && key.sent != null && row.equals(key.sent.row)) {
+      return key.sent;
+    }
+    Entry earlier = latest.putIfAbsent(row, entry);
+    if (key != null) {
+      key.sent = earlier == null ? entry : earlier;
+    }
+    return earlier;
   }
 
   void undoEvent() {

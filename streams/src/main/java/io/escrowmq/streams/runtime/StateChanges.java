@@ -5,7 +5,6 @@ import io.escrowmq.stream.coordinator.StreamLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,7 @@ final class StateChanges {
   private static final byte[] EMPTY = {};
 
   private final long cycle;
-  private final IdentityHashMap<KeyState, Changed> keys = new IdentityHashMap<>();
+
   private final List<Changed> inOrder = new ArrayList<>();
   private final List<Undo> ofEvent = new ArrayList<>();
   private int rows;
@@ -31,8 +30,24 @@ final class StateChanges {
   private long eventBytes;
 
   /** A key, and how it was before the cycle. */
-  private record Changed(
-      StorePart part, KeyState state, long dueMs, Map<Slot, Optional<byte[]>> values) {}
+  static final class Changed {
+    private final StorePart part;
+    private final KeyState state;
+    private final long dueMs;
+    private final Map<Slot, Optional<byte[]>> values = new HashMap<>(2);
+
+    /** One that is among the values: most events change the slot that the last one did. */
+    private @Nullable Slot last;
+
+    /** The last row of the key that the cycle has sent to a topic. */
+    Outputs.@Nullable Entry sent;
+
+    private Changed(StorePart part, KeyState state) {
+      this.part = part;
+      this.state = state;
+      this.dueMs = state.dueMs;
+    }
+  }
 
   @SuppressWarnings("ArrayRecordComponent")
   private record Undo(Changed key, Slot slot, byte @Nullable [] before, boolean first) {}
@@ -65,16 +80,20 @@ final class StateChanges {
           "a value in %s has %s bytes, and the limit is %s"
               .formatted(part.store.name(), value.length, StreamLimits.VALUE_BYTES));
     }
-    Changed key = keys.get(state);
+    Changed key = state.changed;
     if (key == null) {
-      key = new Changed(part, state, state.dueMs, new HashMap<>(2));
-      keys.put(state, key);
+      key = new Changed(part, state);
+      state.changed = key;
       inOrder.add(key);
       state.changedIn = cycle;
     }
-    boolean first = !key.values().containsKey(slot);
+    boolean first = false;
+    if (!slot.equals(key.last)) {
+      first = !key.values.containsKey(slot);
+      key.last = slot;
+    }
     if (first) {
-      key.values().put(slot, Optional.ofNullable(state.get(slot)));
+      key.values.put(slot, Optional.ofNullable(state.get(slot)));
       count(key, state.get(slot), 1);
     }
     ofEvent.add(new Undo(key, slot, change(key, slot, value), first));
@@ -87,10 +106,10 @@ final class StateChanges {
   }
 
   private byte @Nullable [] change(Changed key, Slot slot, byte @Nullable [] value) {
-    count(key, null, -timerRows(key));
-    byte[] before = key.part().set(key.state(), slot, value);
-    count(key, null, timerRows(key));
-    bytes += rowBytes(key, value) - rowBytes(key, before);
+    int timers = timerRows(key);
+    byte[] before = key.part.set(key.state, slot, value);
+    count(key, null, timerRows(key) - timers);
+    bytes += length(value) - length(before);
     return before;
   }
 
@@ -100,18 +119,20 @@ final class StateChanges {
   }
 
   private static int rowBytes(Changed key, byte @Nullable [] value) {
-    return key.part().store.name().length()
-        + key.state().key.bytes().length
+    return key.part.store.name().length()
+        + key.state.key.bytes().length
         + Slot.BYTES
         + 4
-        + (value == null ? 0 : value.length);
+        + length(value);
+  }
+
+  private static int length(byte @Nullable [] value) {
+    return value == null ? 0 : value.length;
   }
 
   private static int timerRows(Changed key) {
-    long now = key.state().dueMs;
-    return now == key.dueMs()
-        ? 0
-        : (now == Store.NEVER ? 0 : 1) + (key.dueMs() == Store.NEVER ? 0 : 1);
+    long now = key.state.dueMs;
+    return now == key.dueMs ? 0 : (now == Store.NEVER ? 0 : 1) + (key.dueMs == Store.NEVER ? 0 : 1);
   }
 
   /** What the current event did stands. */
@@ -126,7 +147,8 @@ final class StateChanges {
       Undo undo = ofEvent.get(i);
       change(undo.key(), undo.slot(), undo.before());
       if (undo.first()) {
-        undo.key().values().remove(undo.slot());
+        undo.key().values.remove(undo.slot());
+        undo.key().last = null;
         count(undo.key(), undo.before(), -1);
       }
     }
@@ -135,20 +157,21 @@ final class StateChanges {
 
   void undoCycle() {
     for (Changed key : inOrder) {
-      key.values()
-          .forEach((slot, before) -> key.part().set(key.state(), slot, before.orElse(null)));
+      key.state.changed = null;
+      key.values.forEach((slot, before) -> key.part.set(key.state, slot, before.orElse(null)));
     }
   }
 
-  /** For the commit. */
+  /** Ends the cycle, and gives the rows for its commit. */
   Map<Task, List<Commit.Change>> byTask() {
     Map<Task, List<Commit.Change>> all = new HashMap<>();
     for (Changed key : inOrder) {
-      List<Commit.Change> changes = all.computeIfAbsent(key.part().task, task -> new ArrayList<>());
-      key.values().forEach((slot, before) -> addValue(key, slot, before.orElse(null), changes));
-      if (key.dueMs() != key.state().dueMs) {
-        addTimer(key, key.dueMs(), true, changes);
-        addTimer(key, key.state().dueMs, false, changes);
+      key.state.changed = null;
+      List<Commit.Change> changes = all.computeIfAbsent(key.part.task, task -> new ArrayList<>());
+      key.values.forEach((slot, before) -> addValue(key, slot, before.orElse(null), changes));
+      if (key.dueMs != key.state.dueMs) {
+        addTimer(key, key.dueMs, true, changes);
+        addTimer(key, key.state.dueMs, false, changes);
       }
     }
     return all;
@@ -156,9 +179,9 @@ final class StateChanges {
 
   private static void addValue(
       Changed key, Slot slot, byte @Nullable [] before, List<Commit.Change> to) {
-    byte[] now = key.state().get(slot);
+    byte[] now = key.state.get(slot);
     if (!Arrays.equals(before, now)) {
-      byte[] row = key.part().store.row(key.part().partition(), key.state().key, slot);
+      byte[] row = key.part.store.row(key.part.partition(), key.state.key, slot);
       to.add(
           new Commit.Change(
               row,
@@ -171,9 +194,7 @@ final class StateChanges {
   private static void addTimer(Changed key, long dueMs, boolean deletes, List<Commit.Change> to) {
     if (dueMs != Store.NEVER) {
       byte[] row =
-          key.part()
-              .store
-              .timerRow(key.part().partition(), new Timers.Timer(dueMs, key.state().key));
+          key.part.store.timerRow(key.part.partition(), new Timers.Timer(dueMs, key.state.key));
       to.add(new Commit.Change(row, deletes, EMPTY, deletes ? 0 : Commit.Change.ABSENT));
     }
   }

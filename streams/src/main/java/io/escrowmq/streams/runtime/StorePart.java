@@ -1,6 +1,7 @@
 package io.escrowmq.streams.runtime;
 
 import io.escrowmq.stream.coordinator.ReadState;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,8 +17,8 @@ final class StorePart {
   final Task task;
   final Timers timers;
 
-  /** The least recently used first. */
-  private final Map<Key, KeyState> keys = new LinkedHashMap<>(16, 0.75f, true);
+  /** The oldest first. */
+  private final Map<Key, KeyState> keys = new LinkedHashMap<>();
 
   /** True while a key that is not here has no row either. */
   private boolean complete;
@@ -47,6 +48,7 @@ final class StorePart {
   KeyState state(Key key) {
     KeyState state = keys.get(key);
     if (state != null) {
+      state.used = true;
       return state;
     }
     if (!complete) {
@@ -80,14 +82,25 @@ final class StorePart {
 
   /** Forgets keys that were not used for long, as far as their changes are committed. */
   void shrinkTo(long wantedBytes, long committedCycle) {
+    forgetUnused(wantedBytes, committedCycle);
+    // Those that were in use have had their second chance.
+    forgetUnused(wantedBytes, committedCycle);
+  }
+
+  private void forgetUnused(long wantedBytes, long committedCycle) {
+    List<KeyState> spared = new ArrayList<>();
     Iterator<KeyState> oldest = keys.values().iterator();
     while (sizeBytes > wantedBytes && oldest.hasNext()) {
       KeyState state = oldest.next();
-      if (state.changedIn <= committedCycle) {
-        oldest.remove();
+      oldest.remove();
+      if (state.used || state.changedIn > committedCycle) {
+        state.used = false;
+        spared.add(state);
+      } else {
         sizeBytes -= state.sizeBytes();
         complete = false;
       }
     }
+    spared.forEach(state -> keys.put(state.key, state));
   }
 }

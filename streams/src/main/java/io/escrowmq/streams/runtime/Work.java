@@ -18,6 +18,10 @@ public final class Work {
   private final Handed.Origin origin;
   private final long arrivedMs;
   private @Nullable Key key;
+
+  /** The one that was looked at last. */
+  private @Nullable KeyState state;
+
   private String orderingKey = "";
   private long timeMs;
   private String step;
@@ -86,7 +90,7 @@ public final class Work {
   /** What a store has of the key. */
   public KeyState state(Store store) {
     step = store.name();
-    KeyState state = task.part(store).state(key());
+    state = task.part(store).state(key());
     key = state.key; // that one knows its text already
     return state;
   }
@@ -126,7 +130,11 @@ public final class Work {
       throw new IllegalArgumentException(
           "the key of a table in a topic is its ordering key, and this one is no text without control characters");
     }
-    cycle.outputs.addLatest(new Outputs.Latest(topic, table, key(), window), timeMs, body);
+    cycle.outputs.addLatest(
+        new Outputs.Latest(topic, table, key(), window),
+        state == null ? null : state.changed,
+        timeMs,
+        body);
   }
 
   /** Passes a value to the partition of a key. */
