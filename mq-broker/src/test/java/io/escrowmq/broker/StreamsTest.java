@@ -20,6 +20,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.PackedEvents;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
@@ -246,8 +247,9 @@ final class StreamsTest {
     CompletableFuture<ReadEvents.Answer> waiting =
         CompletableFuture.supplyAsync(() -> streams().events(read("in", 10_000, revision)));
     fixture.send(Requests.to("in").property(PropertyNames.ORDERING_KEY, "card").body("paid"));
-    assertThat(waiting.join().pages().getFirst().events())
-        .singleElement()
+    PackedEvents events = waiting.join().pages().getFirst().events();
+    assertThat(events.count()).isOne();
+    assertThat(events.get(0))
         .satisfies(it -> {
           assertThat(it.key()).isEqualTo("card");
           assertThat(it.body()).asString(UTF_8).isEqualTo("paid");

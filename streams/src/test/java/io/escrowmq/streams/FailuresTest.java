@@ -231,6 +231,17 @@ final class FailuresTest {
   }
 
   @Test
+  void aCycleGoesOnThroughABacklogAndSendsOnlyTheLastCounts() {
+    topology.stream("in", TEXT).keyBy("by-text", it -> it, TEXT).count("counts").to("out");
+    Lab lab = new Lab(1, "in");
+    IntStream.range(0, 30_000)
+        .forEach(it -> lab.broker(0).append("in", 0, "", 0, TEXT.encode("k" + it % 3)));
+    lab.start(topology, OnPoison.STOP);
+    lab.settle();
+    assertThat(lab.texts("out")).containsExactly("10000", "10000", "10000");
+  }
+
+  @Test
   void anInstanceWaitsForABrokerThatCameLaterAndIsAway() {
     Topology counting = version("in", it -> it.count("counts").to("out"));
     Lab lab = new Lab(1, "in");

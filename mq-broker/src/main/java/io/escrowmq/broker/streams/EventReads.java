@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Assignment;
 import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.PackedEvents;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.StreamLimits;
@@ -32,7 +33,7 @@ import java.util.Set;
  */
 record EventReads(
     StreamEngine.World world, Applications applications, Arrivals arrivals, long servingSinceMs) {
-  /** Of an event in an answer, besides its body and its texts. */
+  /** Of a usual event in an answer, besides its body. */
   private static final int EVENT_BYTES = 32;
 
   private static final int MOST_CURSORS = StreamLimits.SOURCE_TASKS + Plan.MOST * Layout.PARTITIONS;
@@ -108,8 +109,8 @@ record EventReads(
 
   private ReadEvents.Answer answer(
       KnownApplication application, ReadEvents request, List<QueueId> queues) {
-    List<List<ReadEvents.Event>> events =
-        new ArrayList<>(Collections.nCopies(queues.size(), List.of()));
+    List<PackedEvents> events =
+        new ArrayList<>(Collections.nCopies(queues.size(), PackedEvents.NONE));
     int bytes = 0;
     int count = 0;
     // Not always the same queue first: the last ones would starve behind large messages.
@@ -121,13 +122,14 @@ record EventReads(
       ReadEvents.Cursor cursor = request.cursors().get(i);
       if (cursor.mostEvents() > 0
           && world.side().log().bounds(queues.get(i)).max() > cursor.from()) {
-        events.set(i, new ArrayList<>());
+
         ReadLimits limits =
             new ReadLimits(
                 Math.min(cursor.mostEvents(), ReadEvents.MOST_EVENTS - count),
                 Math.clamp(cursor.mostBytes(), 1, ReadEvents.MOST_BYTES - bytes));
-        bytes += read(application, cursor, queues.get(i), limits, events.get(i));
-        count += events.get(i).size();
+        events.set(i, read(application, cursor, queues.get(i), limits));
+        bytes += events.get(i).sizeBytes();
+        count += events.get(i).count();
       }
     }
     long revision = applications.refresh(application);
@@ -142,24 +144,26 @@ record EventReads(
     return new ReadEvents.Answer(nowMs, servingSinceMs, revision, pages, tasks);
   }
 
-  /** At most so many bytes they take in the answer. */
-  private int read(
-      KnownApplication application,
-      ReadEvents.Cursor cursor,
-      QueueId queue,
-      ReadLimits limits,
-      List<ReadEvents.Event> into) {
+  private PackedEvents read(
+      KnownApplication application, ReadEvents.Cursor cursor, QueueId queue, ReadLimits limits) {
     boolean retries = MessageOrigin.isRetry(queue.topic());
-    int bytes = 0;
-    int storedBytes = 0;
     try (MessageBatch batch = world.side().log().read(queue, cursor.from(), limits)) {
-      for (Message message : batch.messages()) {
+      List<Message> messages = batch.messages();
+      int bodyBytes = 0;
+      int storedBytes = 0;
+      for (Message message : messages) {
+        bodyBytes += message.bodyLength();
+        storedBytes += message.size();
+      }
+      PackedEvents.Packer packer =
+          new PackedEvents.Packer(messages.size(), bodyBytes + EVENT_BYTES * messages.size());
+      for (Message message : messages) {
         byte[] body = new byte[message.bodyLength()];
         message.body().get(body);
         String key =
             cursor.handedOver() ? "" : message.property(PropertyNames.ORDERING_KEY).orElse("");
         String route = retries ? Letters.routeOf(message) : "";
-        into.add(
+        packer.add(
             new ReadEvents.Event(
                 message.bornTimeMs(),
                 message.storeTimeMs(),
@@ -167,14 +171,12 @@ record EventReads(
                 key,
                 route,
                 body));
-        bytes += body.length + 3 * (key.length() + route.length()) + EVENT_BYTES;
-        storedBytes += message.size();
       }
+      if (!cursor.handedOver()) {
+        world.side().handedOut(application.name(), queue.topic(), messages.size(), storedBytes);
+      }
+      return packer.pack();
     }
-    if (!cursor.handedOver()) {
-      world.side().handedOut(application.name(), queue.topic(), into.size(), storedBytes);
-    }
-    return bytes;
   }
 
   private List<ReadEvents.Standing> standings(KnownApplication application, long nowMs) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,21 +21,36 @@ public final class ByteReader {
 
   private static final byte[] EMPTY = {};
 
-  private final ByteBuffer in;
+  private final byte[] in;
+  private final int end;
+  private int at;
   private int items;
 
   public ByteReader(ByteBuffer bytes) {
-    in = bytes.duplicate();
+    if (bytes.hasArray()) {
+      in = bytes.array();
+      at = bytes.arrayOffset() + bytes.position();
+    } else {
+      in = new byte[bytes.remaining()];
+      bytes.duplicate().get(in);
+    }
+    end = at + bytes.remaining();
   }
 
   public ByteReader(byte[] bytes) {
-    in = ByteBuffer.wrap(bytes);
+    this(bytes, 0, bytes.length);
+  }
+
+  ByteReader(byte[] bytes, int from, int to) {
+    in = bytes;
+    at = from;
+    end = to;
   }
 
   public long number() {
     long value = 0;
-    for (int shift = 0; shift < Long.SIZE && in.hasRemaining(); shift += 7) {
-      byte next = in.get();
+    for (int shift = 0; shift < Long.SIZE && at < end; shift += 7) {
+      byte next = in[at++];
       value |= (long) (next & 0x7F) << shift;
       if (next >= 0) {
         return (value >>> 1) ^ -(value & 1);
@@ -62,29 +78,32 @@ public final class ByteReader {
   }
 
   public byte[] bytes() {
-    int length = count();
-    if (length > in.remaining()) {
-      throw malformed(length + " bytes are announced, and " + in.remaining() + " follow");
-    }
-    return take(length);
+    return raw(count());
+  }
+
+  /** So many bytes. */
+  byte[] raw(int length) {
+    at += announced(length);
+    return length == 0 ? EMPTY : Arrays.copyOfRange(in, at - length, at);
   }
 
   /** All that is left. */
   public byte[] rest() {
-    return take(in.remaining());
+    return raw(remaining());
   }
 
   public boolean hasMore() {
-    return in.hasRemaining();
+    return at < end;
   }
 
   public String text() {
-    byte[] bytes = bytes();
-    return bytes.length == 0 ? "" : new String(bytes, UTF_8);
+    int length = announced(count());
+    at += length;
+    return length == 0 ? "" : new String(in, at - length, length, UTF_8);
   }
 
   public <T> List<T> list(Function<ByteReader, T> each) {
-    int count = between(0, Math.min(in.remaining(), MOST_ITEMS - items));
+    int count = between(0, Math.min(remaining(), MOST_ITEMS - items));
     items += count;
     List<T> all = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -117,13 +136,18 @@ public final class ByteReader {
     return this;
   }
 
-  private byte[] take(int length) {
-    byte[] bytes = length == 0 ? EMPTY : new byte[length];
-    in.get(bytes);
-    return bytes;
+  int remaining() {
+    return end - at;
+  }
+
+  private int announced(int length) {
+    if (length > remaining()) {
+      throw malformed(length + " bytes are announced, and " + remaining() + " follow");
+    }
+    return length;
   }
 
   private IllegalArgumentException malformed(String why) {
-    return new IllegalArgumentException("unreadable at byte " + in.position() + ": " + why);
+    return new IllegalArgumentException("unreadable at byte " + at + ": " + why);
   }
 }

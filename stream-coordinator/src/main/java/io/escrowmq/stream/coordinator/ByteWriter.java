@@ -74,6 +74,11 @@ public final class ByteWriter {
     return list(item.map(List::of).orElse(List.of()), write);
   }
 
+  /** How many bytes are written. */
+  public int size() {
+    return size;
+  }
+
   public byte[] toArray() {
     return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
   }

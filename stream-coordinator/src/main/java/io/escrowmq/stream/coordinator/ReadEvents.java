@@ -81,7 +81,7 @@ public record ReadEvents(
    * @param end its next offset, looked up after the tasks: whatever they committed lies before it
    * @param events consecutive, from the cursor on
    */
-  public record Page(long first, long end, List<Event> events) {}
+  public record Page(long first, long end, PackedEvents events) {}
 
   /**
    * How far a task has committed.
@@ -100,19 +100,12 @@ public record ReadEvents(
   public record Answer(
       long nowMs, long servingSinceMs, long revision, List<Page> pages, List<Standing> tasks) {
     public byte[] bytes() {
-      int size = 1024;
-      for (Page page : pages) {
-        for (Event event : page.events()) {
-          size += event.body().length + event.key().length() + 16;
-        }
-      }
+      int size = 1024 + pages.stream().mapToInt(it -> 16 + it.events().sizeBytes()).sum();
       return new ByteWriter(size)
           .number(nowMs)
           .number(servingSinceMs)
           .number(revision)
-          .list(
-              pages,
-              (it, out) -> out.number(it.first()).number(it.end()).list(it.events(), Event::write))
+          .list(pages, (it, out) -> it.events().write(out.number(it.first()).number(it.end())))
           .list(
               tasks,
               (it, out) -> {
@@ -128,7 +121,7 @@ public record ReadEvents(
           in.number(),
           in.number(),
           in.number(),
-          in.list(it -> new Page(it.number(), it.number(), it.list(Event::read))),
+          in.list(it -> new Page(it.number(), it.number(), PackedEvents.read(it))),
           in.list(it -> new Standing(TaskName.read(it), TaskRow.Progress.read(it), it.number())));
     }
   }

@@ -37,7 +37,7 @@ final class Cycle {
   final boolean single;
 
   /** The broker's clock when it last answered. */
-  final long nowMs;
+  long nowMs;
 
   final StateChanges state;
   final Outputs outputs;

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -109,16 +110,23 @@ final class Cycles {
     return memory;
   }
 
-  /** The next commit; memory is as it will be afterwards. Empty if there is nothing to do. */
-  Optional<Commit> next(News home, long committedCycle) {
+  /**
+   * The next commit; memory is as it will be afterwards. Empty if there is nothing to do.
+   *
+   * @param newest of the lane's own broker
+   * @param refill adds to the inputs what has come meanwhile, and tells the news of that broker
+   */
+  Optional<Commit> next(News newest, Supplier<News> refill, long committedCycle) {
+    News home = newest;
     while (true) {
       memory.shrink(share.partitions(), committedCycle);
       Cycle cycle = new Cycle(++number, pace.isSingle(), home.nowMs(), world, routing);
       share.tasks().forEach(Task::beginCycle);
       try {
-        return run(cycle, home);
+        return run(cycle, home, refill);
       } catch (Cycle.Again again) {
         undo(cycle);
+        home = refill.get();
         if (again.step.isEmpty()) {
           pace.overflowed();
         } else {
@@ -135,7 +143,8 @@ final class Cycles {
     Stream.concat(share.sources().stream(), share.queues().stream()).forEach(Input::undoCycle);
   }
 
-  private Optional<Commit> run(Cycle cycle, News home) {
+  private Optional<Commit> run(Cycle cycle, News first, Supplier<News> refill) {
+    News home = first;
     long beganMs = world.steadyMs().getAsLong();
     holding = routing.plan(!cycle.single);
     long nowMs = beganMs;
@@ -143,7 +152,7 @@ final class Cycles {
     boolean more = true;
     while (more) {
       double fill = cycle.fill();
-      long roundMs = nowMs;
+      long roundMs = world.steadyMs().getAsLong();
       int events = round(cycle, home);
       taken += events;
       nowMs = world.steadyMs().getAsLong();
@@ -152,6 +161,10 @@ final class Cycles {
               && events >= pace.events() / 2
               && Pace.hasRoom(cycle.fill(), nowMs - beganMs);
       pace.done(events, cycle.fill() - fill, nowMs - roundMs);
+      if (more) {
+        home = refill.get();
+        cycle.nowMs = home.nowMs();
+      }
     }
     finish(cycle, share.sources());
     finish(cycle, share.queues());

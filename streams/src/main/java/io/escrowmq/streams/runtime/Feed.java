@@ -30,9 +30,17 @@ final class Feed {
   private long pausedUntilMs;
   private String trouble = "";
 
-  /** {@code committedCycle} is the last one that was committed when it was sent. */
+  /**
+   * A request that is on its way.
+   *
+   * @param committedCycle the last one that was committed when it was sent
+   * @param backlog true if it brings many events, and so at once
+   */
   private record Asked(
-      CompletableFuture<ReadEvents.Answer> answer, int waitMs, long committedCycle) {}
+      CompletableFuture<ReadEvents.Answer> answer,
+      int waitMs,
+      long committedCycle,
+      boolean backlog) {}
 
   Feed(Lane.World world, String broker) {
     this.world = world;
@@ -82,10 +90,14 @@ final class Feed {
     return trouble;
   }
 
-  /** Takes the answer if it is there; false if that is a failure. */
-  boolean collect() {
+  /**
+   * Takes the answer if it is there; false if that is a failure.
+   *
+   * @param hungry true to wait for one that brings a backlog
+   */
+  boolean collect(boolean hungry) {
     Asked done = asked;
-    if (done == null || !done.answer().isDone()) {
+    if (done == null || !(done.answer().isDone() || (hungry && done.backlog()))) {
       return true;
     }
     asked = null;
@@ -115,12 +127,16 @@ final class Feed {
    */
   void ask(int urgentWaitMs, long committedCycle) {
     int waitMs = newest == null ? 0 : isUrgent() ? urgentWaitMs : LONGEST_WAIT_MS;
-    boolean waitsTooLong = asked != null && asked.waitMs() > waitMs + LONGEST_WAIT_MS / 2;
-    if ((asked == null || waitsTooLong)
+    if ((asked == null || waitsTooLong(asked, waitMs))
         && (isHome() || !inputs.isEmpty())
         && world.steadyMs().getAsLong() >= pausedUntilMs) {
       send(waitMs, committedCycle);
     }
+  }
+
+  private boolean waitsTooLong(Asked earlier, int waitMs) {
+    return earlier.waitMs() > waitMs + LONGEST_WAIT_MS / 2
+        || (!earlier.backlog() && wantsBacklog());
   }
 
   private boolean isUrgent() {
@@ -142,16 +158,32 @@ final class Feed {
         && task.inputsOf(input.source.name()).stream().anyMatch(it -> it.blocked);
   }
 
+  private boolean wantsBacklog() {
+    int mostBytes = bytesForEach();
+    long events = 0;
+    for (Input input : inputs) {
+      events += input.hasRoom(mostBytes) ? input.unfetched() : 0;
+    }
+    return events >= Pace.MOST;
+  }
+
+  /** Most queues have nothing, so those that have share the room. */
+  private int bytesForEach() {
+    int behind = 0;
+    for (Input input : inputs) {
+      behind += input.lag() > 0 ? 1 : 0;
+    }
+    return Math.max(32 << 10, ALL_BYTES / Math.max(1, behind));
+  }
+
   private void send(int wantedWaitMs, long committedCycle) {
-    // Most queues have nothing, so those that have share the room.
-    long behind = inputs.stream().filter(it -> it.lag() > 0).count();
-    int mostBytes = (int) Math.max(32 << 10, Math.min(5 << 20, ALL_BYTES / Math.max(1, behind)));
+    int mostBytes = bytesForEach();
     List<ReadEvents.Cursor> cursors = new ArrayList<>(inputs.size());
     int waitMs = wantedWaitMs;
     for (Input input : inputs) {
       ReadEvents.Cursor cursor = input.cursor(mostBytes);
       cursors.add(cursor);
-      if (cursor.mostEvents() == 0 && input.available() > 0 && !input.source.task().isParked()) {
+      if (cursor.mostEvents() == 0 && input.isBusy()) {
         waitMs = Math.min(waitMs, WAIT_WHILE_FULL_MS);
       }
     }
@@ -163,6 +195,11 @@ final class Feed {
             revision,
             withTasks,
             cursors);
-    asked = new Asked(world.waking(world.broker(broker).events(request)), waitMs, committedCycle);
+    asked =
+        new Asked(
+            world.waking(world.broker(broker).events(request)),
+            waitMs,
+            committedCycle,
+            wantsBacklog());
   }
 }

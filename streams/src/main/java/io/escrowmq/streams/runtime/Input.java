@@ -3,8 +3,6 @@ package io.escrowmq.streams.runtime;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +12,10 @@ final class Input {
   /** In place of a number that the next answer will tell. */
   private static final long UNKNOWN = Long.MAX_VALUE;
 
-  private static final int MOST_EVENTS = 32_768;
-  private static final int EVENT_OVERHEAD_BYTES = 96;
+  /** So many events are asked for at once, and so many bytes as the broker stores them. */
+  private static final int PAGE = 8_192;
+
+  private static final int PAGE_BYTES = 5 << 20;
 
   final Source source;
 
@@ -29,8 +29,7 @@ final class Input {
 
   final Bounds bounds = new Bounds();
 
-  private final List<ReadEvents.Event> events = new ArrayList<>();
-  private long bytes;
+  private Fetched events;
   private long position;
   private long committed;
 
@@ -95,6 +94,7 @@ final class Input {
     this.source = source;
     this.position = position;
     this.committed = position;
+    this.events = new Fetched(position);
   }
 
   /** The offset of the next event. */
@@ -103,33 +103,50 @@ final class Input {
   }
 
   int available() {
-    return blocked ? 0 : events.size() - taken;
+    return blocked ? 0 : waiting();
+  }
+
+  private int waiting() {
+    return (int) (events.end() - position());
+  }
+
+  /** How many the broker is known to have beyond those that are here. */
+  long unfetched() {
+    return Math.max(0, bounds.end - events.end());
+  }
+
+  /** True if it has events that a cycle can take or has taken: it will soon have room. */
+  boolean isBusy() {
+    return (available() > 0 || taken > 0) && !source.task().isParked();
   }
 
   /** One of those that are not taken. */
   ReadEvents.@Nullable Event peek(int index) {
-    return taken + index < events.size() ? events.get(taken + index) : null;
+    return index < waiting() ? events.get(position() + index) : null;
   }
 
   long lag() {
     return Math.max(0, bounds.end - committed);
   }
 
+  /** {@code mostBytes} is its share of the memory for events. */
+  boolean hasRoom(int mostBytes) {
+    return waiting() <= 2 * PAGE
+        && events.sizeBytes() < mostBytes
+        && !bounds.gap
+        && !source.task().isParked();
+  }
+
   ReadEvents.Cursor cursor(int mostBytes) {
-    boolean room =
-        events.size() <= MOST_EVENTS / 2
-            && bytes < mostBytes
-            && !bounds.gap
-            && !source.task().isParked();
     TaskName task = source.task().name();
     return new ReadEvents.Cursor(
         source.name(),
         task.isPartition(),
         task.number(),
-        position + events.size(),
+        events.end(),
         committed,
-        room ? MOST_EVENTS / 2 : 0,
-        mostBytes);
+        hasRoom(mostBytes) ? PAGE : 0,
+        Math.min(mostBytes, PAGE_BYTES));
   }
 
   /**
@@ -138,11 +155,8 @@ final class Input {
    * @param committedCycle the last one that was committed when that was sent
    */
   void add(ReadEvents.Page page, News news, long committedCycle) {
-    events.addAll(page.events());
-    for (ReadEvents.Event event : page.events()) {
-      bytes += event.body().length + EVENT_OVERHEAD_BYTES;
-    }
-    long next = position + events.size();
+    events.add(page.events());
+    long next = events.end();
     bounds.first = page.first();
     bounds.end = page.end();
     bounds.gap = next < page.first() || next > page.end();
@@ -179,6 +193,7 @@ final class Input {
   /** Goes on behind a gap. */
   void skipGap() {
     position = position < bounds.first ? bounds.first : bounds.end;
+    events = new Fetched(position);
     bounds.gap = false;
     forgetNews();
   }
@@ -191,15 +206,9 @@ final class Input {
 
   /** The cycle stands. */
   void dropTaken() {
-    if (taken > 0) {
-      List<ReadEvents.Event> done = events.subList(0, taken);
-      for (ReadEvents.Event event : done) {
-        bytes -= event.body().length + EVENT_OVERHEAD_BYTES;
-      }
-      done.clear();
-      position += taken;
-      taken = 0;
-    }
+    position += taken;
+    taken = 0;
+    events.dropBefore(position);
   }
 
   void committed(TaskRow row) {

@@ -177,7 +177,7 @@ final class Lane {
     if (sent.verdict != null && sent.verdict.isDone()) {
       settle();
     }
-    collect();
+    collect(false);
     if (revision.isEmpty()
         || revision.getAsLong() != home().revision()
         || feeds.size() < world.brokers().size()) {
@@ -200,7 +200,7 @@ final class Lane {
       }
       cycles.memory().loadTimers(lacking);
     }
-    Optional<Commit> commit = cycles.next(news, sent.committedCycle);
+    Optional<Commit> commit = cycles.next(news, this::refill, sent.committedCycle);
     ask();
     if (commit.isPresent() || cycles.isHolding()) {
       if (settle()) {
@@ -217,9 +217,16 @@ final class Lane {
     return requireNonNull(feeds.get(world.home()));
   }
 
-  private void collect() {
+  /** Between two rounds of a cycle, which merges the more the longer it goes on. */
+  private News refill() {
+    collect(!cycles.isFull());
+    ask();
+    return requireNonNull(home().newest());
+  }
+
+  private void collect(boolean hungry) {
     for (Feed feed : feeds.values()) {
-      if (!feed.collect()) {
+      if (!feed.collect(hungry && feed == home())) {
         complain(feed.trouble(), null);
         // Perhaps the broker has started anew, or another topology has.
         revision = OptionalLong.empty();

@@ -7,6 +7,7 @@ import io.escrowmq.stream.coordinator.Assignment;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.CommitRules;
 import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.PackedEvents;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StateSize;
@@ -208,8 +209,8 @@ public final class MemoryBroker implements StreamRequests {
         queue.first,
         end,
         there
-            ? List.copyOf(queue.events.subList(from, Math.min(end, from + cursor.mostEvents())))
-            : List.of());
+            ? PackedEvents.of(queue.events.subList(from, Math.min(end, from + cursor.mostEvents())))
+            : PackedEvents.NONE);
   }
 
   @Override
