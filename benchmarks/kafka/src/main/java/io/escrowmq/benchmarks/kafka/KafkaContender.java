@@ -6,7 +6,6 @@ import io.escrowmq.benchmarks.streams.shared.Conditions;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.Job;
 import io.escrowmq.benchmarks.streams.shared.Results;
-import io.escrowmq.spi.storage.Message;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
