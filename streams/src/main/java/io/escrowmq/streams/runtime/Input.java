@@ -146,7 +146,7 @@ final class Input {
         events.end(),
         committed,
         hasRoom(mostBytes) ? PAGE : 0,
-        Math.min(mostBytes, PAGE_BYTES));
+        (int) Math.max(1, Math.min(mostBytes - events.sizeBytes(), PAGE_BYTES)));
   }
 
   /**
