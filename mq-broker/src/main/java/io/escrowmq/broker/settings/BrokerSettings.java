@@ -138,8 +138,8 @@ public record BrokerSettings(
 
     public Topics {
       delayLevels = List.copyOf(delayLevels);
-      requirePositive("queues", queues);
-      requirePositive("maxReconsumeTimes", maxReconsumeTimes);
+      Positive.require("queues", queues);
+      Positive.require("maxReconsumeTimes", maxReconsumeTimes);
     }
 
     public Topics withAutoCreate(boolean changed) {
@@ -179,13 +179,13 @@ public record BrokerSettings(
             4 * MIB, 128L * MIB, 1024, 256 * KIB, 4 * MIB, 100_000, 4096, Duration.ofDays(365));
 
     public Limits {
-      requirePositive("maxMessageBytes", maxMessageBytes);
-      requirePositive("maxInFlightBytes", maxInFlightBytes);
-      requirePositive("maxPullMessages", maxPullMessages);
-      requirePositive("pullBytes", pullBytes);
-      requirePositive("maxPullBytes", maxPullBytes);
-      requirePositive("maxWaitingPulls", maxWaitingPulls);
-      requirePositive("maxQueuesPerTopic", maxQueuesPerTopic);
+      Positive.require("maxMessageBytes", maxMessageBytes);
+      Positive.require("maxInFlightBytes", maxInFlightBytes);
+      Positive.require("maxPullMessages", maxPullMessages);
+      Positive.require("pullBytes", pullBytes);
+      Positive.require("maxPullBytes", maxPullBytes);
+      Positive.require("maxWaitingPulls", maxWaitingPulls);
+      Positive.require("maxQueuesPerTopic", maxQueuesPerTopic);
     }
   }
 
@@ -218,9 +218,14 @@ public record BrokerSettings(
             Duration.ofMinutes(1));
   }
 
-  private static void requirePositive(String what, long value) {
-    if (value < 1) {
-      throw new IllegalArgumentException(what + " must be at least 1: " + value);
+  /**
+   * A class of its own: a part that called the whole would have it made before the part is there.
+   */
+  private static final class Positive {
+    static void require(String what, long value) {
+      if (value < 1) {
+        throw new IllegalArgumentException(what + " must be at least 1: " + value);
+      }
     }
   }
 }
