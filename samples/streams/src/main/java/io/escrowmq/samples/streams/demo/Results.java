@@ -4,6 +4,7 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.samples.demo.DemoFailure;
+import io.escrowmq.samples.demo.Waiting;
 import io.escrowmq.samples.streams.FraudAlert;
 import io.escrowmq.samples.streams.FraudAlert.Alert;
 import io.escrowmq.server.process.ServerProcess;

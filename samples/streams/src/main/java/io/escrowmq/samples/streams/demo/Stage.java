@@ -2,6 +2,7 @@ package io.escrowmq.samples.streams.demo;
 
 import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.samples.demo.Program;
+import io.escrowmq.samples.demo.Waiting;
 import io.escrowmq.samples.streams.FraudAlert;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.samples.demo.Command;
 import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.samples.demo.Options;
+import io.escrowmq.samples.demo.Waiting;
 import io.escrowmq.samples.streams.AlertPage;
 import io.escrowmq.samples.streams.FraudAlert.Customer;
 import io.escrowmq.samples.streams.FraudAlert.Payment;

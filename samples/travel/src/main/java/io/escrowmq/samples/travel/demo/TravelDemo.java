@@ -1,8 +1,8 @@
 package io.escrowmq.samples.travel.demo;
 
 import io.escrowmq.samples.demo.Command;
-import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.samples.demo.Options;
+import io.escrowmq.samples.demo.Waiting;
 import io.escrowmq.samples.travel.agency.Agency;
 import io.escrowmq.samples.travel.airline.Airline;
 import io.escrowmq.samples.travel.hotel.Hotel;
@@ -12,11 +12,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
@@ -35,8 +34,8 @@ public final class TravelDemo implements Command.Run {
         --set KEY=VALUE    any setting of the server; repeatable
         --keep             leave data and logs on disk
       """;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
-  private static final long LOOK_MS = 200;
+
+  private static final int QUIET_LOOKS = 4;
   private static final int TRIPS_BETWEEN_KILLS = 15;
 
   private final Options options;
@@ -93,7 +92,7 @@ public final class TravelDemo implements Command.Run {
     set.server.restart();
     goOn(books, "kill -9 of Hotel, which stays away beyond its time limit of 10 s");
     set.kill(Hotel.class);
-    await(
+    Waiting.await(
         "a saga to turn back",
         () ->
             set.server.get("/api/v1/sagas?status=turning-back&limit=1000").contains("time limit"));
@@ -109,7 +108,8 @@ public final class TravelDemo implements Command.Run {
 
   private void goOn(Books books, String next) throws InterruptedException {
     long before = books.trips("BOOKED");
-    await("trips to be booked", () -> books.trips("BOOKED") >= before + TRIPS_BETWEEN_KILLS);
+    Waiting.await(
+        "trips to be booked", () -> books.trips("BOOKED") >= before + TRIPS_BETWEEN_KILLS);
     out.printf(
         Locale.ROOT,
         "%6d booked, %d undone, %d under way: %s%n",
@@ -119,23 +119,14 @@ public final class TravelDemo implements Command.Run {
         next);
   }
 
-  /** Twice, because a last customer may be just booking. */
+  /** For a while, because a last customer may be just booking. */
   private static void awaitQuiet(Books books) throws InterruptedException {
-    for (int look = 0; look < 2; look++) {
-      await("all trips to end", () -> books.trips("BOOKING") == 0);
-    }
-  }
-
-  private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    do {
-      if (System.nanoTime() - deadline > 0) {
-        throw new DemoFailure(
-            "The demo has waited three minutes for " + what + ".",
-            "Read the logs of the applications and the server.");
-      }
-      Thread.sleep(LOOK_MS);
-    } while (!condition.getAsBoolean());
+    AtomicInteger quietLooks = new AtomicInteger();
+    Waiting.await(
+        "all trips to end",
+        () ->
+            quietLooks.updateAndGet(looks -> books.trips("BOOKING") == 0 ? looks + 1 : 0)
+                > QUIET_LOOKS);
   }
 
   @Override
