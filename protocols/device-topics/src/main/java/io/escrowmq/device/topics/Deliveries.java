@@ -223,11 +223,34 @@ final class Deliveries {
       if (again.isPresent()) {
         session.flights.sent(flight);
         session.say(weight(again.get()), () -> session.send(again.get()));
-      } else if (flight.qos == 2) {
-        release(session, flight);
       } else {
-        finish(session, flight);
+        wanted.ifPresent(stored -> replace(session, stored));
+        giveUp(session, flight);
       }
+    }
+  }
+
+  private void giveUp(Session session, Flights.Flight flight) {
+    if (flight.qos == 2) {
+      release(session, flight);
+    } else {
+      finish(session, flight);
+    }
+  }
+
+  /** A newer retained message with QoS 0 does not come from its queue, and the client has none. */
+  private void replace(Session session, SessionRow.Unfinished flight) {
+    if (flight.source() instanceof SessionRow.OfPath it && mayRead(session, it.path())) {
+      world
+          .services()
+          .retained()
+          .find(it.path())
+          .map(newer -> StoredForm.of(newer, it.path()))
+          .filter(newer -> newer.publication().qos() == 0 && !isExpired(newer))
+          .map(newer -> outgoing(session, newer, 0, true, flight.filterIds()))
+          .ifPresent(newer -> {
+            boolean _ = send(session, newer, null, () -> {});
+          });
     }
   }
 

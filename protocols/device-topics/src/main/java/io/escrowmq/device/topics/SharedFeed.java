@@ -135,7 +135,9 @@ final class SharedFeed {
     Filter filter = subscribed.filter;
     Delivery delivery = leased.delivery();
     String path = leased.path();
-    if (!deliveries.mayRead(session, path)) {
+    if (!deliveries.mayRead(session, path)
+        || !world.rights().mayShare(member.peer().caller(), member.paths(), member.group())
+        || !world.services().isReadable(DevicePaths.topicOf(path))) {
       // The right has just ended. To pass it over would lose it for the members that may have it.
       settle(List.of(delivery));
       return;

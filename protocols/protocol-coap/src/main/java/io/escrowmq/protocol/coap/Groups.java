@@ -4,7 +4,6 @@ import io.escrowmq.device.topics.Peer;
 import io.escrowmq.device.topics.messages.Publication;
 import io.escrowmq.device.topics.messages.Published;
 import io.escrowmq.device.topics.messages.StoredForm;
-import io.escrowmq.protocol.net.OpenRequests;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.DevicePaths;
@@ -39,8 +38,9 @@ record Groups(CoapNode node) {
   /** Expired messages that one request passes over; then it says that there is none. */
   private static final int MOST_PASSED = 100;
 
-  /** The asking client, for as long as the server takes requests. */
-  private record Member(Peer peer, OpenRequests requests) implements ClientConnection {
+  /** The asking client, for as long as the server takes requests and the client has its rights. */
+  private record Member(Peer peer, CoapNode node, String filter, String group)
+      implements ClientConnection {
 
     @Override
     public String id() {
@@ -59,7 +59,8 @@ record Groups(CoapNode node) {
 
     @Override
     public boolean isOpen() {
-      return !requests.isClosed();
+      return !node.requests().isClosed()
+          && node.topics().rights().mayShare(peer.caller(), filter, group);
     }
 
     @Override
@@ -78,10 +79,11 @@ record Groups(CoapNode node) {
     String level = Paths.of(levels.subList(1, 2));
     String group = DevicePaths.name(levels.getFirst());
     // Before a message is taken: one that the client may not have would use up an attempt.
-    node.topics().rights().requireToShare(peer.caller(), level + "/" + DevicePaths.ALL, group);
+    String filter = level + "/" + DevicePaths.ALL;
+    node.topics().rights().requireToShare(peer.caller(), filter, group);
     PopRequest request =
         new PopRequest(
-            new Member(peer, node.requests()),
+            new Member(peer, node, filter, group),
             group,
             DevicePaths.topicOf(level),
             PopRequest.ANY_QUEUE,

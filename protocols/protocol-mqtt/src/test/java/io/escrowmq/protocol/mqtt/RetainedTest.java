@@ -159,4 +159,20 @@ final class RetainedTest extends WithServer {
             tuple(Frame.PUBLISH, "new"),
             tuple(Frame.PUBLISH, "last"));
   }
+
+  @Test
+  void oneWithQos0ThatReplacesAnUnfinishedOneComesInItsPlace() {
+    Device publisher = server.device();
+    retainOnce(publisher, "trade/a", "old");
+    Device first = server.connect(Greeting.of("trade").durable());
+    first.subscribe("trade/#", 1);
+    assertThat(first.next().text()).isEqualTo("old");
+    first.hangUp();
+    publisher.send(publisher.message(1, 0, "trade/a", "new"));
+    publisher.publish("trade/b", "last");
+
+    Device second = server.connect(Greeting.of("trade").durable());
+
+    assertThat(List.of(second.next().text(), second.next().text())).containsExactly("new", "last");
+  }
 }

@@ -198,4 +198,27 @@ final class RightsTest extends WithServer {
     ann.publish("jobs/vault", "allowed again");
     assertThat(member.take().text()).isEqualTo("allowed again");
   }
+
+  @Test
+  void whatWaitsForAMemberThatLosesItsGroupGoesToOthers() {
+    allow("slow", "ALLOW Sub Group:shift", "ALLOW Sub Topic:work", "ALLOW Sub Topic:news");
+    Device ann = as("ann", Greeting.of(""));
+    Device slow = as("slow", Greeting.of("").with(0x21, (short) 1));
+    slow.subscribe("$share/shift/work/#", 1);
+    slow.subscribe("news", 1);
+    ann.publish("work/1", "first");
+    assertThat(slow.take().text()).isEqualTo("first");
+    slow.ping();
+    ann.publish("news", "takes its only place");
+    Frame unfinished = slow.next();
+    ann.publish("work/2", "second");
+    slow.ping();
+
+    allow("slow", "ALLOW Sub Topic:work", "ALLOW Sub Topic:news");
+    slow.say(Frame.PUBACK, unfinished.id());
+    Device other = as("ann", Greeting.of(""));
+    other.subscribe("$share/shift/work/#", 1);
+
+    assertThat(other.take().text()).isEqualTo("second");
+  }
 }
