@@ -1,6 +1,7 @@
 package io.escrowmq.commandline;
 
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -171,6 +172,12 @@ final class MessageCommand extends Noun {
     @Option(names = "--tag", paramLabel = "TAG")
     @Nullable String tag;
 
+    @Option(
+        names = "--ordering-key",
+        paramLabel = "KEY",
+        description = "Messages with the same one stay in order; the key of a stream's table")
+    @Nullable String orderingKey;
+
     @Option(names = "--property", paramLabel = "NAME=VALUE", description = "Repeatable")
     @Nullable Map<String, String> properties;
 
@@ -179,6 +186,15 @@ final class MessageCommand extends Noun {
         paramLabel = "TIME",
         description = "Not visible before, like 2026-11-23T08:30:00Z")
     @Nullable String deliverAt;
+
+    /** The server takes the ordering key as one of them. */
+    private Map<String, String> allProperties() {
+      Map<String, String> all = new LinkedHashMap<>(properties == null ? Map.of() : properties);
+      if (orderingKey != null) {
+        all.put("__SHARDINGKEY", orderingKey);
+      }
+      return all;
+    }
   }
 
   @Command(name = "send", description = "Sends a message, for example to try a consumer.")
@@ -189,12 +205,18 @@ final class MessageCommand extends Noun {
       @Parameters(paramLabel = "BODY") String body) {
     Map<String, Object> wish =
         Fields.of(
-            "topic", topic,
-            "body", body,
-            "keys", labels.keys,
-            "tag", labels.tag,
-            "properties", labels.properties,
-            "deliverAt", labels.deliverAt);
+            "topic",
+            topic,
+            "body",
+            body,
+            "keys",
+            labels.keys,
+            "tag",
+            labels.tag,
+            "properties",
+            labels.allProperties(),
+            "deliverAt",
+            labels.deliverAt);
     JsonNode answer = connection.send("POST", PATH, wish);
     String where =
         answer.path("offset").isMissingNode()

@@ -307,6 +307,9 @@ final class MessagesTest {
         .contains("shellers", "dead", "one");
     assertThat(CliRun.of("message", "send", "shell", "three", "--key", "k3", data).out())
         .contains("offset 2");
+    assertThat(CliRun.of("message", "send", "shell", "four", "--ordering-key", "ann", data).code())
+        .isZero();
+    assertThat(CliRun.of("message", "show", "shell", "0", "3", data).out()).contains("four", "ann");
     assertThat(CliRun.of("dead-letter", "list", data).out()).contains("shellers");
     assertThat(CliRun.of("dead-letter", "show", "shellers", data).out())
         .contains("given up", "two");
