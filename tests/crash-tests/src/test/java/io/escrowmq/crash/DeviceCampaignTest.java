@@ -1,6 +1,7 @@
 package io.escrowmq.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.dev.mqtt.Collector;
 import io.escrowmq.dev.mqtt.Device;
@@ -67,21 +68,21 @@ final class DeviceCampaignTest {
     }
   }
 
-  /** The first shard goes back to the first member, which is killed again. */
+  /** Whoever leads the first shard, which has the sessions, is killed. */
   @Test
   @Tag("campaign")
   void onThreeServers() {
     try (ReplicatedServers members =
         ReplicatedServers.start(directory, ReplicatedServers.MEMBERS, MQTT)) {
-      members.awaitEachAtItsMember();
+      members.awaitWell();
       IntStream.range(0, ReplicatedServers.MEMBERS)
           .forEach(it -> servers.add(addressOf(members.server(it))));
       run(
           ROUNDS,
           true,
           () -> {
-            Duration _ = LightCampaignTest.killLeader(members, 0);
-            servers.set(0, addressOf(members.server(0)));
+            int killed = members.killServerOf(0);
+            servers.set(killed, addressOf(members.server(killed)));
           });
       assertThat(members.server(1).get("/api/v1/devices?clientId=away"))
           .contains("\"clientId\":\"away\"");
@@ -151,7 +152,11 @@ final class DeviceCampaignTest {
       await("subscriptions").until(() -> exact.isSubscribed() && plain.isSubscribed());
       List.of(once, often).forEach(Persistent::start);
       for (int round = 0; round < rounds; round++) {
-        int goal = once.acknowledged() + 50 + ThreadLocalRandom.current().nextInt(500);
+        int before = 50 + ThreadLocalRandom.current().nextInt(300);
+        int goal = once.acknowledged() + before;
+        // The kill meets them at full speed; the start that follows needs the processor.
+        once.hurryFor(before + 300);
+        often.hurryFor(3 * (before + 300));
         await("messages in round " + round)
             .until(() -> once.acknowledged() >= goal || !once.faults().isEmpty());
         kill.run();

@@ -89,6 +89,27 @@ final class ReplicatedServers implements AutoCloseable {
         });
   }
 
+  /**
+   * Kills the server of a shard, and starts it again when the others have taken over. It does not
+   * wait the half minute until shards go back.
+   *
+   * @return which member that was
+   */
+  int killServerOf(int shard) {
+    Pattern serving =
+        Pattern.compile("\"broker\":\"escrowmq-" + shard + "\",\"server\":\"server-(\\d)/");
+    Matcher found =
+        Awaitility.await("a server of shard " + shard)
+            .atMost(PATIENCE)
+            .until(() -> serving.matcher(status(0)), Matcher::find);
+    int member = Integer.parseInt(found.group(1));
+    servers.get(member).kill();
+    awaitServedWithout(member);
+    servers.get(member).restart();
+    awaitWell();
+    return member;
+  }
+
   /** Until the others serve all shards, as each says of itself. */
   void awaitServedWithout(int member) {
     int one = (member + 1) % MEMBERS;

@@ -44,12 +44,12 @@ final class StreamsCampaignTest {
   @Test
   void onThreeServersWithThreeShards() throws Exception {
     try (ReplicatedServers servers = ReplicatedServers.start(directory)) {
-      servers.awaitEachAtItsMember();
+      servers.awaitWell();
       StreamsCampaign.Servers faults =
           new StreamsCampaign.Servers() {
             @Override
             public void kill(int round) {
-              LightCampaignTest.killLeader(servers, round % ReplicatedServers.MEMBERS);
+              int _ = servers.killServerOf(round % ReplicatedServers.MEMBERS);
             }
 
             @Override

@@ -5,7 +5,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Sends 0, 1, 2 and so on to one path, several at a time, and repeats as the standard says. */
@@ -16,6 +18,8 @@ public final class Meter extends Persistent {
   /** Few, so that they are used again all the time. */
   private static final int IDS = 12;
 
+  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final String path;
   private final int flags;
   private final Map<Integer, Integer> unfinished = new LinkedHashMap<>();
@@ -23,6 +27,7 @@ public final class Meter extends Persistent {
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final AtomicInteger sent = new AtomicInteger();
   private volatile int most = Integer.MAX_VALUE;
+  private volatile int fastUntil = Integer.MAX_VALUE;
   private int lastId;
 
   /** Each message is retained too. */
@@ -53,6 +58,9 @@ public final class Meter extends Persistent {
 
   private void fill(Device device) {
     while (unfinished.size() < WINDOW && sent.get() < most) {
+      if (sent.get() >= fastUntil) {
+        LockSupport.parkNanos(SLOW_NANOS);
+      }
       do {
         lastId = lastId % IDS + 1;
       } while (unfinished.containsKey(lastId));
@@ -79,6 +87,11 @@ public final class Meter extends Persistent {
   /** How many messages are finished. */
   public int acknowledged() {
     return acknowledged.get();
+  }
+
+  /** Sends so many more as fast as it can, and then ten a second. */
+  public void hurryFor(int messages) {
+    fastUntil = sent.get() + messages;
   }
 
   /** Sends a few more, and says how many there will be in all. */
