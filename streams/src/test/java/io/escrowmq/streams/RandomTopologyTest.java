@@ -39,7 +39,7 @@ final class RandomTopologyTest {
 
   @Test
   void anInstanceThatHasLostAPartitionDoesNotWorkOnItsSuccessorsState() {
-    run(537);
+    run(535);
   }
 
   @Test
