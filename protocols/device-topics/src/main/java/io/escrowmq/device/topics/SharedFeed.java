@@ -92,7 +92,11 @@ final class SharedFeed {
     /** A question that waits ends without messages once the user has lost a right. */
     @Override
     public boolean isOpen() {
-      return open.get() && rights.mayShare(peer.caller(), paths, group);
+      return open.get() && mayShare();
+    }
+
+    boolean mayShare() {
+      return rights.mayShare(peer.caller(), paths, group);
     }
 
     @Override
@@ -136,7 +140,7 @@ final class SharedFeed {
     Delivery delivery = leased.delivery();
     String path = leased.path();
     if (!deliveries.mayRead(session, path)
-        || !world.rights().mayShare(member.peer().caller(), member.paths(), member.group())
+        || !member.mayShare()
         || !world.services().isReadable(DevicePaths.topicOf(path))) {
       // The right has just ended. To pass it over would lose it for the members that may have it.
       settle(List.of(delivery));

@@ -4,10 +4,10 @@ import io.escrowmq.protocol.grpc.settings.GrpcListeners;
 import io.escrowmq.protocol.grpc.settings.GrpcOptions;
 import io.escrowmq.protocol.grpc.settings.GrpcSettings;
 import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.LaterProvider;
 import io.escrowmq.protocol.net.TlsMode;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
-import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.storage.StorageOption;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Serves clients of RocketMQ's gRPC protocol, version 2. Thread-safe. */
-public final class GrpcProtocolProvider implements ProtocolProvider {
+public final class GrpcProtocolProvider implements LaterProvider {
 
   /** Name of the protocol. */
   static final String ID = GrpcOptions.ID;
@@ -31,16 +31,6 @@ public final class GrpcProtocolProvider implements ProtocolProvider {
   @Override
   public String id() {
     return ID;
-  }
-
-  @Override
-  public boolean namesCallers() {
-    return true;
-  }
-
-  @Override
-  public boolean namesBrokersByAddress() {
-    return false;
   }
 
   @Override
