@@ -54,7 +54,10 @@ final class AlertsTest {
           .forEach(found::add);
     }
     found.remove("escrowmq_certificate_end_timestamp_seconds"); // where a port has a certificate
-    found.removeIf(metric -> metric.startsWith("escrowmq_mqtt_")); // where MQTT has its port
+    // Where MQTT has its port.
+    found.remove("escrowmq_mqtt_messages_missed_total");
+    found.remove("escrowmq_mqtt_shared_client_ids");
+    found.remove("escrowmq_mqtt_topics_elsewhere");
     return found;
   }
 
