@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 /** How a demo waits. */
 public final class Waiting {
 
+  /** Less than the grace in the demo of streams: it gives up before a payment could be late. */
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private static final long LOOK_MS = 100;

@@ -11,9 +11,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class SerializationFailures {
 
   /**
-   * With the pauses, more than a second of nothing but such failures. They are many because a batch
-   * has up to thirty statements, each of which can fail: if one of ten does, one of twenty attempts
-   * gets through.
+   * With the pauses, more than a second of nothing but such failures. They are many because each
+   * statement of a batch can fail: if one of ten does, a batch with twenty gets through one time in
+   * eight.
    */
   private static final int MOST_ATTEMPTS = 400;
 
