@@ -22,6 +22,7 @@
     <module>spi-storage</module>
     <module>kits/spi-storage-testkit</module>
     <module>kits/dev-mariadb</module>
+    <module>kits/kept-checks</module>
     <module>certificates</module>
     <module>rocksdb-files</module>
     <module>storage-jdbc</module>
@@ -634,7 +635,10 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
+            <!-- Through javax.tools, the option procloader does not reach the part of javac that loads Error Prone. -->
+            <forceLegacyJavacApi>true</forceLegacyJavacApi>
             <compilerArgs>
+              <arg>-XDprocloader=io.escrowmq.kept.KeptChecks</arg>
               <arg>-Xlint:${xlint}</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
