@@ -71,7 +71,7 @@ public final class Bench {
         --what PARTS         backlog, latency, kill
         --topology NAMES     stateless, count, windowed (latency: only count by default; kill: always count)
         --durability LEVELS  durable, written
-        --side NAMES         escrowmq, kafka
+        --side NAMES         escrowmq, kafka; on request, loop: the stateless backlog by hand, with the light client
         --events N           in the backlog (default 2000000)
         --keys N             backlog, latency: how many are counted (default 10000)
         --state-keys N       kill: the same (default 1000000)

@@ -11,6 +11,7 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.spi.storage.Message;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,9 +25,10 @@ import java.util.function.Consumer;
 final class EscrowContender implements Contender {
   private static final String LIBRARIES =
       "escrowmq-(stream|light)|jackson-(core|databind|annotations)|slf4j-api|logback-";
-  private static final int READ_TOGETHER = 1_024;
+  static final int READ_TOGETHER = 1_024;
 
   private final Conditions conditions;
+  private final Class<?> program;
   private final List<String> settings = new ArrayList<>();
   private final ServerProcess server;
   private final EscrowClient client;
@@ -34,19 +36,17 @@ final class EscrowContender implements Contender {
   /** By their text in a key, which is slow to parse. */
   private final Map<String, Long> windowStarts = new ConcurrentHashMap<>();
 
-  record Starter() implements Provider {
-    @Override
-    public String name() {
-      return "EscrowMQ";
-    }
+  /** With the class that has the application's {@code main}. */
+  record Starter(String name, Class<?> program) implements Provider {
 
     @Override
     public Contender start(Conditions conditions) {
-      return new EscrowContender(conditions);
+      return new EscrowContender(conditions, program);
     }
   }
 
-  private EscrowContender(Conditions conditions) {
+  private EscrowContender(Conditions conditions, Class<?> program) {
+    this.program = program;
     this.conditions = conditions;
     settings.add("storage.durability=" + (conditions.synced() ? "durable" : "written"));
     settings.addAll(conditions.words("set"));
@@ -90,8 +90,8 @@ final class EscrowContender implements Contender {
     arguments.addAll(
         List.of(
             "-cp",
-            Conditions.classPath(EscrowApplication.class, LIBRARIES),
-            EscrowApplication.class.getName(),
+            Conditions.classPath(program, LIBRARIES),
+            program.getName(),
             server.nameServer()));
     return arguments;
   }

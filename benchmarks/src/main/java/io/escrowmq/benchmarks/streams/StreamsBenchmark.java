@@ -53,10 +53,17 @@ public final class StreamsBenchmark {
    */
   public StreamsBenchmark(Setup setup) {
     this.setup = setup;
-    this.sides = chosen("side", "escrowmq", "kafka");
+    this.sides =
+        setup.options().containsKey("side")
+            ? chosen("side", "escrowmq", "kafka", "loop")
+            : List.of("escrowmq", "kafka");
     this.durabilities = chosen("durability", "durable", "written");
     this.parts = chosen("what", "backlog", "latency", "kill");
     this.topologies = chosen("topology", "stateless", "count", "windowed");
+    if (sides.contains("loop")
+        && !(parts.equals(List.of("backlog")) && topologies.equals(List.of("stateless")))) {
+      throw new IllegalArgumentException("--side loop needs --what backlog --topology stateless");
+    }
     // In the past, but not so far that a server deletes results for their age.
     Instant first = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(2));
     boolean rekey = chosen("rekey", "no", "yes").equals(List.of("yes"));
@@ -92,7 +99,12 @@ public final class StreamsBenchmark {
     System.setProperty(LOGGING_PROPERTY, logging.toString());
     List<Contender.Provider> providers = new ArrayList<>();
     for (String side : sides) {
-      providers.add(side.equals("kafka") ? kafka() : new EscrowContender.Starter());
+      providers.add(
+          switch (side) {
+            case "kafka" -> kafka();
+            case "loop" -> new EscrowContender.Starter("a bare loop", BareLoop.class);
+            default -> new EscrowContender.Starter("EscrowMQ", EscrowApplication.class);
+          });
     }
     describe();
     for (String durability : durabilities) {
@@ -101,11 +113,11 @@ public final class StreamsBenchmark {
         setup.print("%n%s, %s%n", provider.name(), durability);
         figures.add(measure(provider, durability.equals("durable")));
       }
-      if (figures.size() == 2) {
+      for (int peer = 1; peer < figures.size(); peer++) {
         setup.print(
             "%n%-54s %12s %20s %7s%n",
-            durability, providers.getFirst().name(), providers.getLast().name(), "ratio");
-        compare(figures.getFirst(), figures.getLast());
+            durability, providers.getFirst().name(), providers.get(peer).name(), "ratio");
+        compare(figures.getFirst(), figures.get(peer));
       }
     }
   }
