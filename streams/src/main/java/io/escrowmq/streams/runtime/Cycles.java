@@ -63,6 +63,7 @@ final class Cycles {
             inputsOf(partitions),
             world.program().passesTimeOn());
     routing.serve(tasks);
+    pace.beginSlowly();
     memory.wantNothing();
   }
 
@@ -159,7 +160,7 @@ final class Cycles {
       more =
           !cycle.single
               && events >= pace.events() / 2
-              && Pace.hasRoom(cycle.fill(), nowMs - beganMs);
+              && pace.hasRoom(cycle.fill(), nowMs - beganMs);
       pace.done(events, cycle.fill() - fill, nowMs - roundMs);
       if (more) {
         home = refill.get();
@@ -169,7 +170,9 @@ final class Cycles {
     finish(cycle, share.sources());
     finish(cycle, share.queues());
     tellTime(taken > 0, nowMs);
-    return cycle.seal(share.tasks());
+    Optional<Commit> commit = cycle.seal(share.tasks());
+    commit.ifPresent(unused -> pace.committed());
+    return commit;
   }
 
   /** Takes some events through all steps; tells how many, with the timers. */

@@ -49,12 +49,12 @@ final class Outputs {
           + (whole != null ? whole.key().length() : requireNonNull(row).key().bytes().length + 64);
     }
 
-    private Commit.Output output() {
+    private Commit.Output output(Map<Object, String> printed) {
       if (row == null) {
         return requireNonNull(whole);
       }
-      return new Commit.Output(
-          row.topic(), false, row.key().queue(), row.key().text() + row.window(), timeMs, body);
+      String key = row.key().text() + printed.computeIfAbsent(row.window(), Object::toString);
+      return new Commit.Output(row.topic(), false, row.key().queue(), key, timeMs, body);
     }
   }
 
@@ -148,7 +148,9 @@ final class Outputs {
   }
 
   List<Commit.Output> messages() {
-    return kept.stream().map(Entry::output).toList();
+    // Times are slow to print, and most rows share their window.
+    Map<Object, String> printed = new HashMap<>();
+    return kept.stream().map(it -> it.output(printed)).toList();
   }
 
   List<Commit.Letter> letters() {

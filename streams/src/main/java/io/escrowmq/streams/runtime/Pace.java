@@ -23,6 +23,10 @@ final class Pace {
 
   private static final long LONGEST_MS = 500;
 
+  /** The same for the first cycle of new tasks, whose readers have waited since the last owner. */
+  private static final long FIRST_MS = 8;
+
+  private long longestMs = FIRST_MS;
   private int events = 64;
   private int singlesLeft;
 
@@ -50,8 +54,18 @@ final class Pace {
     }
   }
 
-  static boolean hasRoom(double fill, long tookMs) {
-    return fill < FULL && tookMs < LONGEST_MS;
+  boolean hasRoom(double fill, long tookMs) {
+    return fill < FULL && tookMs < longestMs;
+  }
+
+  /** The lane has other tasks. */
+  void beginSlowly() {
+    longestMs = FIRST_MS;
+  }
+
+  /** A cycle has ended with a commit. */
+  void committed() {
+    longestMs = Math.min(LONGEST_MS, GROWTH * longestMs);
   }
 
   /** A cycle was too large. */
