@@ -149,7 +149,12 @@ public final class Wire {
 
   /** True while no name server takes a connection. */
   public boolean isCutOff() {
-    return session.routes().outage().isPresent();
+    return outage().isPresent();
+  }
+
+  /** Why, with the address. */
+  public Optional<ClientException> outage() {
+    return session.routes().outage();
   }
 
   /** As {@link EscrowClient#sendAsync}, but it waits while too many messages are unanswered. */

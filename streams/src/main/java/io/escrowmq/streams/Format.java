@@ -34,8 +34,9 @@ public interface Format<V> {
   }
 
   /**
-   * JSON, by Jackson. Members that the type lacks are ignored; a number or a boolean that is
-   * missing or null is refused, and so is a fraction for a whole number. Times are ISO 8601.
+   * JSON, by Jackson. Members that the type lacks are ignored; a primitive that is null, or missing
+   * in a record, is refused, and so is a fraction for a whole number. Of a class, only what has a
+   * getter or is public is written. Times are ISO 8601.
    */
   static <V> Format<V> json(Class<V> type) {
     return new JsonFormat<>(type);

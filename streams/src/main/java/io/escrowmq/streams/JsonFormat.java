@@ -45,6 +45,8 @@ final class JsonFormat<V> implements Format<V> {
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            // Else state without getters would be stored as {}.
+            .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
             .build();
 
     static <V> Format<V> of(Class<V> type) {
@@ -74,7 +76,6 @@ final class JsonFormat<V> implements Format<V> {
                 com.fasterxml.jackson.databind.SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS,
                 com.fasterxml.jackson.databind.SerializationFeature.WRITE_ENUMS_USING_TO_STRING)
             .disable(
-                com.fasterxml.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS,
                 com.fasterxml.jackson.databind.SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
                 com.fasterxml.jackson.databind.SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .build();

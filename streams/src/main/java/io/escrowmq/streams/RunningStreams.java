@@ -53,8 +53,9 @@ final class RunningStreams implements Streams {
             program, settings, () -> RemoteBroker.all(wire), () -> System.nanoTime() / 1_000_000);
     wire.prepare();
     try {
-      if (wire.isCutOff()) {
-        throw new IllegalStateException("no name server takes a connection");
+      Optional<ClientException> outage = wire.outage();
+      if (outage.isPresent()) {
+        throw outage.get();
       }
       meet();
     } catch (RuntimeException e) {
@@ -161,8 +162,12 @@ final class RunningStreams implements Streams {
     graph.requireOwn(own.graph());
     try {
       return read.apply(own);
-    } catch (ClientException | IllegalStateException e) {
+    } catch (ClientException e) {
       throw StreamsException.of(e);
+    } catch (IllegalStateException e) {
+      String why = trouble;
+      throw StreamsException.of(
+          why.isEmpty() ? e : new IllegalStateException(e.getMessage() + ": " + why, e));
     }
   }
 

@@ -87,6 +87,25 @@ final class TopologyTest {
             """);
   }
 
+  record Nothing() {}
+
+  static final class WithoutGetters {
+    private final long cents = 7;
+
+    long cents() {
+      return cents;
+    }
+  }
+
+  @Test
+  void jsonRefusesToStoreNothingOfAValueThatHasSomething() {
+    WithoutGetters value = new WithoutGetters();
+    assertThat(value.cents()).isPositive();
+    assertThatThrownBy(() -> Format.json(WithoutGetters.class).encode(value))
+        .hasMessageContaining("no properties discovered");
+    assertThat(Format.json(Nothing.class).encode(new Nothing())).asString(UTF_8).isEqualTo("{}");
+  }
+
   @Test
   void jsonReadsWhatPeopleSaveAndGuessesNoAmount() {
     Format<Order> json = Format.json(Order.class);
