@@ -107,7 +107,7 @@ final class AclCommand extends Noun {
       throw new CliException(
           ExitCode.NOT_FOUND,
           "the list of " + user + " says nothing about " + resource,
-          "See what there is with 'mq acl show " + user + "'.");
+          "See what there is with './mq acl show " + user + "'.");
     }
     return put(connection, user, left, reason);
   }

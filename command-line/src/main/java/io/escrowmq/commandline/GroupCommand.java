@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.spi.storage.OwnCommand;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,9 @@ final class GroupCommand extends Noun {
               "%s: %s members, %s messages behind"
                   .formatted(group, answer.path("members").size(), answer.path("lag")));
           if (answer.path("streamApplication").asBoolean(false)) {
-            out.println("  it is a stream application: 'mq streams show " + group + "' tells more");
+            out.println(
+                OwnCommand.in(
+                    "  it is a stream application: './mq streams show " + group + "' tells more"));
           }
           long waiting = answer.path("waitingForRetry").asLong();
           if (waiting > 0) {

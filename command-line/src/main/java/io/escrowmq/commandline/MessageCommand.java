@@ -1,6 +1,7 @@
 package io.escrowmq.commandline;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,18 +100,7 @@ final class MessageCommand extends Noun {
     return connection.print(
         answer,
         out -> {
-          new Table("QUEUE", "OFFSET", "STORED", "KEYS", "TAG", "BODY")
-              .rows(
-                  answer.path("messages"),
-                  it ->
-                      List.of(
-                          it.path("queue").asInt(),
-                          it.path("offset").asLong(),
-                          it.path("storedAt").asString(),
-                          words(it.path("keys")),
-                          it.path("tags").asString(),
-                          beginning(it.path("preview"))))
-              .print(out);
+          table(answer.path("messages")).print(out);
           if (answer.has("backTo")) {
             out.println(
                 "Looked through %s messages; go on with --to %s"
@@ -259,5 +249,30 @@ final class MessageCommand extends Noun {
             message.path("bornAt").asString() + " on " + message.path("bornHost").asString())
         .row("  stored", message.path("storedAt").asString())
         .row("  properties", message.path("properties"));
+  }
+
+  /** Few topics have ordering keys, but there they tell the messages apart. */
+  private static Table table(JsonNode messages) {
+    boolean ordered = messages.valueStream().anyMatch(it -> it.has("orderingKey"));
+    List<String> header = new ArrayList<>(List.of("QUEUE", "OFFSET", "STORED", "KEYS", "TAG"));
+    header.addAll(ordered ? List.of("ORDERING KEY", "BODY") : List.of("BODY"));
+    return new Table(header.toArray(String[]::new))
+        .rows(
+            messages,
+            it -> {
+              List<Object> cells =
+                  new ArrayList<>(
+                      List.of(
+                          it.path("queue").asInt(),
+                          it.path("offset").asLong(),
+                          it.path("storedAt").asString(),
+                          words(it.path("keys")),
+                          it.path("tags").asString()));
+              if (ordered) {
+                cells.add(it.path("orderingKey").asString(""));
+              }
+              cells.add(beginning(it.path("preview")));
+              return cells;
+            });
   }
 }

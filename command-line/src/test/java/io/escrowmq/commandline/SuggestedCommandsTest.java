@@ -90,6 +90,20 @@ final class SuggestedCommandsTest {
     assertThat(wrong(commands)).isEmpty();
   }
 
+  /** Only that is replaced by what can be typed where the server runs. */
+  @Test
+  void commandsAreNamedWithTheirDotAndSlash() throws IOException {
+    Pattern bare =
+        Pattern.compile(
+            "\"[^\"\n]*['( ](mq (%s) )"
+                .formatted(String.join("|", new CommandLine(new Cli()).getSubcommands().keySet())));
+    try (Stream<Path> files = Files.find(TREE, 14, (path, _) -> isSource(path))) {
+      for (Path file : files.filter(it -> !it.toString().contains("/packaging/")).toList()) {
+        assertThat(found(bare, texts(file))).as(file.toString()).isEmpty();
+      }
+    }
+  }
+
   @Test
   void findingsNameCommandsThatExist() throws IOException {
     Path source =

@@ -69,20 +69,22 @@ public final class EscrowStreams implements SmartLifecycle {
   /** What holds topologies up, and which tasks are parked, one line each; empty if all is well. */
   public List<String> troubles() {
     return running.entrySet().stream()
-        .flatMap(one -> troubles(one.getValue()).map(why -> one.getKey() + ": " + why))
+        .flatMap(
+            one -> troubles(one.getKey(), one.getValue()).map(why -> one.getKey() + ": " + why))
         .toList();
   }
 
-  private static Stream<String> troubles(Streams streams) {
+  private static Stream<String> troubles(String application, Streams streams) {
     return Stream.concat(
-        streams.trouble().stream(), streams.tasks().stream().flatMap(it -> parking(it).stream()));
+        streams.trouble().stream(),
+        streams.tasks().stream().flatMap(it -> parking(application, it).stream()));
   }
 
-  private static Optional<String> parking(Task task) {
+  private static Optional<String> parking(String application, Task task) {
     return task.stop()
         .map(why ->
-            "task %s on %s is parked until './mq streams resume': %s"
-                .formatted(task.name(), task.broker(), why));
+            "task %s on %s is parked until './mq streams resume %s': %s"
+                .formatted(task.name(), task.broker(), application, why));
   }
 
   /**

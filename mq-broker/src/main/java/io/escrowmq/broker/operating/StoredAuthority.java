@@ -124,7 +124,7 @@ public final class StoredAuthority implements Authority {
           throw new BrokerException(
               ErrorCode.INVALID_PARAMETER,
               "there is a user " + user.name() + " already",
-              "Change it (mq user set), or choose another name.");
+              "Change it (./mq user set), or choose another name.");
         }
         if (users.size() >= MOST_USERS) {
           throw new BrokerException(
@@ -288,6 +288,6 @@ public final class StoredAuthority implements Authority {
     return new BrokerException(
         ErrorCode.INVALID_PARAMETER,
         "there is no user " + name,
-        "Create it first (mq user set), or check the name.");
+        "Create it first (./mq user set), or check the name.");
   }
 }

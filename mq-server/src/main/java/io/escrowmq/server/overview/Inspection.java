@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -40,17 +41,27 @@ public final class Inspection {
 
   private final BrokerServices broker;
   private final long nowMs;
+  private final Optional<String> name;
   private final List<Finding> findings = new ArrayList<>();
 
-  private Inspection(BrokerServices broker, long nowMs) {
+  private Inspection(BrokerServices broker, long nowMs, Optional<String> name) {
+    this.name = name;
     this.broker = broker;
     this.nowMs = nowMs;
   }
 
-  /** Looks now; blocks. */
+  /**
+   * Looks now; blocks.
+   *
+   * @param name of the broker, if commands have to say which one they mean
+   */
   public static Overview of(
-      BrokerServices broker, NodeHealth health, List<CertificateState> certificates, long nowMs) {
-    Inspection inspection = new Inspection(broker, nowMs);
+      BrokerServices broker,
+      NodeHealth health,
+      List<CertificateState> certificates,
+      long nowMs,
+      Optional<String> name) {
+    Inspection inspection = new Inspection(broker, nowMs, name);
     inspection.health(health);
     certificates.forEach(inspection::certificate);
     Map<String, Long> figures = broker.operations().statistics();
@@ -433,12 +444,19 @@ public final class Inspection {
               + inShell(id));
     }
 
+    /** Some commands ask all brokers, or know which one to ask. */
+    String commandFor(String broker) {
+      return command.matches("(?s)(doctor|device|streams)\\b.*")
+          ? command
+          : command + " --broker " + broker;
+    }
+
     static String inLink(String name) {
       return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
     static String inShell(String name) {
-      return name.matches("[\\w-]+") ? name : "'" + name.replace("'", "") + "'";
+      return name.matches("[\\w-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
     }
   }
 
@@ -452,6 +470,6 @@ public final class Inspection {
             about.sinceMs() == null ? null : Instant.ofEpochMilli(about.sinceMs()),
             text,
             where.page(),
-            "./mq " + where.command()));
+            "./mq " + name.map(where::commandFor).orElse(where.command())));
   }
 }

@@ -140,7 +140,7 @@ record CheckRulesController(Doors doors, RestCaller caller) {
       throw ApiException.notFound(
           "RULES_NOT_FOUND",
           scope + " " + name + " has no rules of its own",
-          "List those that have with 'mq tx-rules list'.");
+          "List those that have with './mq tx-rules list'.");
     }
     return RulesView.of(desk().of("", ""));
   }

@@ -57,7 +57,7 @@ public record DecisionByHand(TransactionDesk desk, String operator, String reaso
           throw ApiException.conflict(
               "TRANSACTION_DECIDED",
               "Transaction " + handle + " was decided " + it.recorded() + " before",
-              "A decision is never reversed. Its record: 'mq tx show " + handle + "'.");
+              "A decision is never reversed. Its record: './mq tx show " + handle + "'.");
       case Verdict.SecondOperatorNeeded it ->
           throw ApiException.conflict(
               "SECOND_OPERATOR_NEEDED",
@@ -69,7 +69,7 @@ public record DecisionByHand(TransactionDesk desk, String operator, String reaso
           throw ApiException.conflict(
               "OTHER_DECISION_PROPOSED",
               it.proposal().operator() + " proposed " + it.proposal().decision() + " instead",
-              "Withdraw that first: 'mq tx withdraw " + handle + "'.");
+              "Withdraw that first: './mq tx withdraw " + handle + "'.");
     };
   }
 
@@ -82,7 +82,7 @@ public record DecisionByHand(TransactionDesk desk, String operator, String reaso
       throw ApiException.conflict(
           "NOT_PARKED",
           "Transaction " + handle + " is not parked",
-          "Only parked transactions are re-armed. Its state: 'mq tx show " + handle + "'.");
+          "Only parked transactions are re-armed. Its state: './mq tx show " + handle + "'.");
     }
     return new TransactionOutcome("rearmed", null, null);
   }

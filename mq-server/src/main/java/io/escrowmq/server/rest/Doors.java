@@ -6,6 +6,7 @@ import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.spi.protocol.BrokerServices;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
@@ -47,6 +48,13 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
    */
   boolean toOneBroker() {
     return !(lifecycle.require() instanceof EscrowCluster) || request.getParameter(BROKER) != null;
+  }
+
+  /** The name of the current request's broker, if there are others. */
+  Optional<String> oneOfSeveral() {
+    return Optional.ofNullable(request.getParameter(BROKER))
+        .filter(_ ->
+            lifecycle.require() instanceof EscrowCluster cluster && cluster.brokers().size() > 1);
   }
 
   /** Whether a consumer group is that of a stream application; whoever sees the group may know. */

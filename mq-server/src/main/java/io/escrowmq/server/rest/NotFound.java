@@ -9,22 +9,22 @@ public final class NotFound {
     return ApiException.notFound(
         "TOPIC_NOT_FOUND",
         "Topic " + name + " does not exist",
-        "List topics with 'mq topic list', create it with 'mq topic create " + name + "'.");
+        "List topics with './mq topic list', create it with './mq topic create " + name + "'.");
   }
 
   public static ApiException group(String name) {
     return ApiException.notFound(
         "GROUP_NOT_FOUND",
         "Group " + name + " does not exist",
-        "List groups with 'mq group list'; a group exists once a consumer of it connected.");
+        "List groups with './mq group list'; a group exists once a consumer of it connected.");
   }
 
   public static ApiException transaction(String handle) {
     return ApiException.notFound(
         "TRANSACTION_NOT_FOUND",
         "There is no transaction " + handle,
-        "It may have been decided longer ago than decisions are kept. List open ones with 'mq tx"
-            + " list', look for a message's key with 'mq tx list --key KEY'.");
+        "It may have been decided longer ago than decisions are kept. List open ones with './mq tx"
+            + " list', look for a message's key with './mq tx list --key KEY'.");
   }
 
   public static ApiException message(String what) {

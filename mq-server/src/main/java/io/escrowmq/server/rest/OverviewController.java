@@ -23,6 +23,7 @@ record OverviewController(Doors doors, NodeLifecycle lifecycle, CertificateWatch
         doors.current(),
         lifecycle.require().health(),
         certificates.states(),
-        TimeSource.system().nowMs());
+        TimeSource.system().nowMs(),
+        doors.oneOfSeveral());
   }
 }

@@ -259,7 +259,7 @@ record TransactionController(Doors doors, RestCaller caller) {
       throw ApiException.notFound(
           "PROPOSAL_NOT_FOUND",
           "Nothing is proposed about transaction " + handle,
-          "List proposals with 'mq tx proposals'.");
+          "List proposals with './mq tx proposals'.");
     }
     return new TransactionOutcome("withdrawn", null, null);
   }

@@ -77,6 +77,6 @@ public final class ProducerRights {
             .formatted(user.name(), user.superUser() ? " is a super user" : " may decide by hand"),
         "Let the application use a normal user with Pub on the topic, for several messages also on"
             + " the producer group, and without roles; or decide by hand, which a second operator"
-            + " confirms: mq tx commit HANDLE --reason TEXT");
+            + " confirms: ./mq tx commit HANDLE --reason TEXT");
   }
 }

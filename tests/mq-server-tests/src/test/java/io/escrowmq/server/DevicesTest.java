@@ -69,13 +69,13 @@ final class DevicesTest {
           .contains("hall/7", "scrapped");
 
       for (int i = 0; i < 3; i++) {
-        try (Device _ = connect(server, Greeting.of("twin"));
-            Device _ = connect(server, Greeting.of("twin"))) {
+        try (Device _ = connect(server, Greeting.of("Bob's"));
+            Device _ = connect(server, Greeting.of("Bob's"))) {
           sender.ping();
         }
       }
       assertThat(server.get("/api/v1/overview").body())
-          .contains("DEVICE_ID_SHARED", "device show twin");
+          .contains("DEVICE_ID_SHARED", "device show 'Bob'\\\\''s'");
       String metrics = server.get("/actuator/prometheus").body();
       assertThat(metrics).contains("escrowmq_mqtt_messages_stored_total 1.0");
       assertThat(metrics.lines().filter(line -> line.matches("# TYPE escrowmq_(mqtt|coap)_.*")))

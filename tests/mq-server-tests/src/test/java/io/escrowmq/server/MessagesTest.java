@@ -299,7 +299,14 @@ final class MessagesTest {
     dead("shell", "shellers", "one", "two");
     CliRun browsed = CliRun.of("message", "browse", "shell", data);
     assertThat(browsed.code()).as(browsed.err()).isZero();
-    assertThat(browsed.out()).contains("OFFSET", "one", "two");
+    assertThat(browsed.out()).contains("OFFSET", "one", "two").doesNotContain("ORDERING KEY");
+    assertThat(CliRun.of("topic", "create", "shell-keyed", data).code()).isZero();
+    assertThat(
+            CliRun.of("message", "send", "shell-keyed", "2", "--ordering-key", "/home", data)
+                .code())
+        .isZero();
+    assertThat(CliRun.of("message", "browse", "shell-keyed", data).out())
+        .contains("ORDERING KEY", "/home");
     CliRun found = CliRun.of("message", "browse", "shell", "--search", "ONE", data);
     assertThat(found.code()).as(found.err()).isZero();
     assertThat(found.out()).contains("one").doesNotContain("two", "more");

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -168,12 +169,12 @@ final class OperatorApiTest {
         .anyMatch(it ->
             it.code() == Code.GROUP_ABANDONED
                 && "leavers".equals(it.subject())
-                && it.command().equals("./mq group delete leavers"));
+                && it.command().equals("./mq group delete leavers --broker b"));
   }
 
   private static Overview inDays(int days) {
     long then = Instant.now().plus(Duration.ofDays(days)).toEpochMilli();
-    return Inspection.of(broker, server.node().health(), List.of(), then);
+    return Inspection.of(broker, server.node().health(), List.of(), then, Optional.of("b"));
   }
 
   private static JsonNode finding(JsonNode overview, String code, String subject) {

@@ -196,7 +196,9 @@ final class SagasTest {
 
   private List<@Nullable String> unserved(Duration later) {
     long thenMs = TimeSource.system().nowMs() + later.toMillis();
-    return Inspection.of(broker(), server.node().health(), List.of(), thenMs).findings().stream()
+    return Inspection.of(broker(), server.node().health(), List.of(), thenMs, Optional.empty())
+        .findings()
+        .stream()
         .filter(it -> it.code() == Finding.Code.SAGA_STEP_UNSERVED)
         .<@Nullable String>map(Finding::subject)
         .toList();

@@ -143,7 +143,9 @@ final class StreamOperationsTest {
 
   private static List<String> findings(String broker, String subject, Duration later) {
     long thenMs = TimeSource.system().nowMs() + later.toMillis();
-    return Inspection.of(broker(broker), cluster().health(), List.of(), thenMs).findings().stream()
+    return Inspection.of(broker(broker), cluster().health(), List.of(), thenMs, Optional.of(broker))
+        .findings()
+        .stream()
         .filter(it -> subject.equals(it.subject()))
         .map(Finding::code)
         .map(Enum::name)

@@ -174,6 +174,6 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
             ApiException.notFound(
                 "USER_NOT_FOUND",
                 "There is no user " + name,
-                "List users with 'mq user list', create one with 'mq user set " + name + "'."));
+                "List users with './mq user list', create one with './mq user set " + name + "'."));
   }
 }

@@ -60,7 +60,7 @@ record DeviceController(Doors doors) {
     String id() {
       if (clientId == null || clientId.isEmpty()) {
         throw ApiException.invalid(
-            "The request has no 'clientId'", "Find it with 'mq device list'.");
+            "The request has no 'clientId'", "Find it with './mq device list'.");
       }
       return clientId;
     }
@@ -75,7 +75,7 @@ record DeviceController(Doors doors) {
           "There is no session "
               + id()
               + (owner().isEmpty() ? " without a user" : " of user " + owner()),
-          "Find its client id and its user with 'mq device list'.");
+          "Find its client id and its user with './mq device list'.");
     }
   }
 

@@ -98,7 +98,7 @@ final class RestGuard extends OncePerRequestFilter {
           HttpStatus.FORBIDDEN,
           "NO_PERMISSION",
           refusal.get(),
-          "Give the user the role LOOK: mq user set NAME --roles look.");
+          "Give the user the role LOOK: ./mq user set NAME --roles LOOK.");
     }
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.messages;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.bodies.BodyPreview;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A message as JSON.
  *
  * @param uniqueId what the producer calls it; empty if it has none
+ * @param orderingKey absent if it has none
  * @param reconsumeTimes how often groups had failed at it when it was stored
  * @param properties absent in lists
  * @param bodyBytes length of the body
@@ -34,6 +36,7 @@ record MessageView(
     String uniqueId,
     String tags,
     List<String> keys,
+    @Nullable String orderingKey,
     Instant bornAt,
     String bornHost,
     Instant storedAt,
@@ -84,6 +87,7 @@ record MessageView(
         message.uniqueKey().orElse(""),
         message.tags().orElse(""),
         message.keys(),
+        message.property(PropertyNames.ORDERING_KEY).orElse(null),
         Instant.ofEpochMilli(message.bornTimeMs()),
         message.bornHost().getHostString(),
         Instant.ofEpochMilli(message.storeTimeMs()),

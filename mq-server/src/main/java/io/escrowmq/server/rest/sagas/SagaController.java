@@ -196,7 +196,7 @@ record SagaController(Doors doors, RestCaller caller) {
     return ApiException.notFound(
         "SAGA_NOT_FOUND",
         "There is no saga " + id,
-        "Sagas are kept for 7 days after their end. Find an id with 'mq saga list --saga NAME --key KEY'.");
+        "Sagas are kept for 7 days after their end. Find an id with './mq saga list --saga NAME --key KEY'.");
   }
 
   private SagaDesk desk() {

@@ -108,7 +108,7 @@ final class RouteCalls {
           Code.TOPIC_NOT_FOUND,
           "there is no topic "
               + name
-              + "; create it, for example with mqadmin updateTopic or mq topic create");
+              + "; create it, for example with mqadmin updateTopic or ./mq topic create");
     }
     return found;
   }

@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol.security;
 
 import io.escrowmq.spi.protocol.security.PolicyEntry.Decision;
+import io.escrowmq.spi.storage.OwnCommand;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -196,8 +197,9 @@ public final class Principal {
       return what + ": its entry for " + denial.resources().text() + " denies it";
     }
     return what
-        + ": no entry of its access control list allows it. An administrator can add one: mq acl"
-        + " allow "
+        + ": no entry of its access control list allows it. An administrator can add one: "
+        + OwnCommand.here()
+        + " acl allow "
         + name()
         + " "
         + need.resource().text()
