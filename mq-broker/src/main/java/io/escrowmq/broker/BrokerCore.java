@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.devices.SessionDesk;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.Clients;
 import io.escrowmq.broker.members.ConsumerGroups;
@@ -52,6 +53,7 @@ record BrokerCore(
     Authority authority,
     ClockWatch clock,
     RetentionClock ages,
+    SessionDesk sessions,
     UnreadMessages unread) {
 
   /** Loads what the store has; blocks. */
@@ -66,12 +68,7 @@ record BrokerCore(
     Counters counters = new Counters(time);
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
     Topics topics = new Topics(storage, settings, table::contains, audit);
-    Groups.Registry registry =
-        new Groups.Registry(
-            table,
-            new Clients(time, settings.timings().memberTimeout()),
-            new ConsumerGroups(table::notifies, background),
-            new ProducerGroups(time, ids, rules.questionsPerConnection(), authority));
+    Groups.Registry registry = registry(settings, table, background, ids, authority);
     DelayedDelivery delivery = new DelayedDelivery(storage, background, counters);
     DelayCorrection correction =
         new DelayCorrection(storage, background, delivery, DeliveryTimes.by(settings), table);
@@ -90,6 +87,7 @@ record BrokerCore(
         new OffsetTable(
             storage, background, counters, settings.timings().offsetFlush().toMillis(), audit);
     RetentionClock ages = agesIn(storage, time);
+    SessionDesk sessions = new SessionDesk(audit);
     return new BrokerCore(
         settings,
         background,
@@ -107,7 +105,31 @@ record BrokerCore(
         authority,
         clock(background, coordinator, correction),
         ages,
-        new UnreadMessages(storage, ages, topics, registry, offsets, settings, counters, time));
+        sessions,
+        new UnreadMessages(
+            storage,
+            ages,
+            topics,
+            registry,
+            offsets,
+            sessions::readUntil,
+            settings,
+            counters,
+            time));
+  }
+
+  private static Groups.Registry registry(
+      BrokerSettings settings,
+      GroupTable table,
+      Background background,
+      Ids ids,
+      Authority authority) {
+    TimeSource time = background.time();
+    return new Groups.Registry(
+        table,
+        new Clients(time, settings.timings().memberTimeout()),
+        new ConsumerGroups(table::notifies, background),
+        new ProducerGroups(time, ids, settings.transactions().questionsPerConnection(), authority));
   }
 
   private static void heard(

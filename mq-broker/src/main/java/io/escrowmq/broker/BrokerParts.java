@@ -130,19 +130,15 @@ final class BrokerParts {
             core.audit(),
             core.counters());
     sending = new Sending(ways, time, settings, times, core.coordinator().joint());
-    devices = new Devices(ways, sending, settings, core.background(), core.authority());
+    Devices.Kept kept = new Devices.Kept(core.sessions(), core.ages());
+    devices = new Devices(ways, sending, settings, core.background(), core.authority(), kept);
     ReadSide side = readSide(redelivery);
     consuming = consuming(side);
-    StartOffsets startOffsets = new StartOffsets(core.storage(), core.topics(), core.offsets());
+    StartOffsets startOffsets = new StartOffsets(core.storage(), side.checks(), core.offsets());
     groups = new Groups(core.registry(), core.topics(), side.filters(), startOffsets);
-    offsets = new Offsets(core.storage(), core.topics(), core.offsets());
+    offsets = new Offsets(core.storage(), core.topics(), core.offsets(), side.checks());
     rates = new Rates(core.counters(), time);
-    engines =
-        new Engines(
-            new SagaEngine(sagaWorld()),
-            new StreamEngine(
-                new StreamEngine.World(
-                    side, inlet, groups, encoder, core.ids(), core.audit(), settings)));
+    engines = new Engines(new SagaEngine(sagaWorld()), streams(side, inlet, encoder));
     operations = operations(side, inlet, encoder, sendBacks);
     housekeeping = new Housekeeping(core.background(), core.counters());
   }
@@ -153,11 +149,21 @@ final class BrokerParts {
         core.storage(),
         core.background(),
         core.gate(),
-        new ReadChecks(core.registry().table(), core.topics(), throttle),
+        new ReadChecks(
+            core.registry().table(),
+            core.topics(),
+            throttle,
+            (group, topic) -> engines.streams().reads(group, topic)),
         new Filters(),
         core.offsets(),
         redelivery,
         core.counters());
+  }
+
+  private StreamEngine streams(ReadSide side, Inlet inlet, Encoder encoder) {
+    return new StreamEngine(
+        new StreamEngine.World(
+            side, inlet, groups, encoder, core.ids(), core.audit(), core.settings(), core.clock()));
   }
 
   private SagaEngine.World sagaWorld() {
@@ -171,7 +177,13 @@ final class BrokerParts {
             properties,
             core.background().time());
     return new SagaEngine.World(
-        core.storage(), core.background(), core.gate(), mail, core.audit(), core.counters());
+        core.storage(),
+        core.background(),
+        core.gate(),
+        mail,
+        core.audit(),
+        core.counters(),
+        core.clock());
   }
 
   private Consuming consuming(ReadSide side) {

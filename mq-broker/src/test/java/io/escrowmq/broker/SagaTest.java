@@ -176,6 +176,18 @@ final class SagaTest {
   }
 
   @Test
+  void aClockThatLeapsAheadUndoesNothingAtOnce() {
+    String id = start("t-1");
+    fixture.time.stepWallTo(fixture.time.nowMs() + Duration.ofDays(10).toMillis());
+    pass(Duration.ofSeconds(1));
+
+    pass(Duration.ofMinutes(59));
+    assertThat(status(id)).isEqualTo(SagaStatus.RUNNING);
+    pass(Duration.ofMinutes(2));
+    assertThat(status(id)).isEqualTo(SagaStatus.TURNING_BACK);
+  }
+
+  @Test
   void aTopicThatAnApplicationHadBeforeStaysItsOwn() {
     BrokerFixture.get(
         fixture.storage.write(WriteBatch.of(Topics.putOf(TopicConfig.of(SagaDesk.TOPIC, 2)))));

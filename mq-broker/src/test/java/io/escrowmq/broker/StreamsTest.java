@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
@@ -340,6 +341,9 @@ final class StreamsTest {
         "./mq streams reset app",
         () -> groups.progress().move("app", Map.of(new QueueId("in", 0), 0L)));
     refused("./mq streams reset app", () -> groups.delete("app", true));
+    refused(
+        "reads topic in itself",
+        () -> fixture.broker.offsets().commit("app", new QueueId("in", 0), 9));
   }
 
   @Test
@@ -419,5 +423,51 @@ final class StreamsTest {
         fixture.storage.write(
             WriteBatch.of(new Mutation.Delete("stream-tasks", Bytes.utf8("app/in@0")))));
     refused("the row of task in@0 of application app is gone", () -> taken("app", SOURCE));
+  }
+
+  @Test
+  void anEventThatIsHandedOverIsNotFoundByItsAddress() {
+    Commit.Output handedOver = new Commit.Output("by-key", true, 1, "", 0, new byte[1]);
+    send(commit("app", taken("app", PARTITION), List.of(), handedOver));
+    long position = fixture.messages("app:by-key:" + ID, 1).getFirst().position();
+
+    assertThat(fixture.broker.offsets().at(position)).isEmpty();
+  }
+
+  @Test
+  void theLetterOfAPartitionBelongsToEveryInput() {
+    open("app", new Plan(List.of("in", "secret"), PLAN.outputs(), PLAN.steps(), "", ""));
+    open("app", PLAN);
+    Commit.Letter letter = new Commit.Letter(SOURCE, 0, "by-key:0:YQ==", new byte[1], "why");
+    Commit.Task task = new Commit.Task(next(taken("app", PARTITION)), List.of());
+    send(new Commit("app", ID, List.of(task), List.of(), List.of(letter)));
+
+    assertThat(MessageOrigin.all(fixture.messages("%DLQ%app", 0).getFirst()))
+        .containsExactly("in", "secret");
+  }
+
+  @Test
+  void anInputThatWasDroppedHasNoLag() {
+    fixture.topic("old", 1);
+    fixture.send("old", "m");
+    open("app", new Plan(List.of("in", "old"), PLAN.outputs(), PLAN.steps(), "", ""));
+    ReadEvents.Cursor cursor = new ReadEvents.Cursor("old", false, 0, 1, 1, 1, 1);
+    streams().events(new ReadEvents("app", ID, 0, 0, false, List.of(cursor)));
+    QueueId old = new QueueId("old", 0);
+    assertThat(fixture.broker.offsets().committed("app", old, false)).hasValue(1);
+
+    open("app", PLAN);
+    assertThat(fixture.broker.offsets().committed("app", old, false)).isEmpty();
+  }
+
+  @Test
+  void noQueueCountsAsSilentBecauseTheClockHasLeapt() {
+    for (long days : new long[] {10, -10}) {
+      fixture.time.stepWallTo(fixture.time.nowMs() + Duration.ofDays(days).toMillis());
+      ReadEvents.Answer answer =
+          streams().events(new ReadEvents("app", ID, 0, 0, false, List.of()));
+      assertThat(answer.servingSinceMs()).isEqualTo(fixture.time.nowMs());
+      fixture.time.advance(Duration.ofMinutes(1));
+    }
   }
 }

@@ -319,6 +319,32 @@ final class FailuresTest {
     assertThat(lab.texts("out")).containsExactly("1");
   }
 
+  @Test
+  void anEventThatCameWhileTheBrokersClockWasAheadMakesNoLaterOneLateAndKeepsNoWindowOpen() {
+    topology.stream("in", TEXT)
+        .keyBy("by-text", it -> it, TEXT)
+        .window(Windows.tumbling(Duration.ofHours(1)))
+        .whenClosed()
+        .count("counts")
+        .changes()
+        .to("out");
+    Lab lab = new Lab(1, "in");
+    lab.start(topology, OnPoison.STOP);
+    lab.behindMs = Duration.ofDays(10).toMillis();
+    lab.nowMs += lab.behindMs;
+    lab.broker(0).append("in", 0, "", lab.nowMs, TEXT.encode("ahead"));
+    lab.broker(0).append("in", 1, "", lab.nowMs, TEXT.encode("ahead"));
+    lab.settle();
+    lab.nowMs -= lab.behindMs;
+    lab.behindMs = 0;
+
+    lab.broker(0).append("in", 0, "", lab.nowMs, TEXT.encode("in time"));
+    lab.settle();
+    lab.nowMs += Duration.ofHours(2).toMillis();
+    lab.settle();
+    assertThat(lab.texts("out")).containsExactly("1");
+  }
+
   private static Topology version(String topic, Consumer<Keyed<String, String>> steps) {
     Topology version = Topology.of("failures");
     steps.accept(version.stream(topic, TEXT).keyBy("by-text", it -> it, TEXT));

@@ -175,6 +175,7 @@ public final class Consuming implements ConsumeServices {
   private void checkGroup(PullRequest request) {
     String group = request.consumerGroup();
     side.checks().mayConsume(group, request.queue().topic());
+    side.checks().mayMove(group, request.queue().topic());
     GroupConfig config = registry.table().stored(group);
     if (config == null) {
       return;

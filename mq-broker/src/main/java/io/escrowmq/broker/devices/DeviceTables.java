@@ -5,16 +5,18 @@ import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.spi.protocol.devices.DeviceRows;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The tables of protocols for devices, and no others. Thread-safe. */
-record DeviceTables(Storage storage) implements DeviceRows {
+record DeviceTables(Storage storage, RetentionClock ages) implements DeviceRows {
 
   @Override
   public Optional<TableRow> get(String table, Bytes key) {
@@ -35,6 +37,16 @@ record DeviceTables(Storage storage) implements DeviceRows {
               .write(new WriteBatch(changes, Optional.empty()))
               .thenApply(WriteReceipt::applied));
     });
+  }
+
+  @Override
+  public long writtenBefore(Duration age) {
+    return Failures.translate(() -> ages.storedBefore(age));
+  }
+
+  @Override
+  public long reachedMs() {
+    return ages.reachedMs();
   }
 
   /** Refuses what is about anything else, but for the record of what an operator did. */

@@ -18,6 +18,7 @@ import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -42,15 +43,19 @@ public final class Devices {
       SendServices usual,
       BrokerSettings settings,
       Background background,
-      Authority authority) {
+      Authority authority,
+      Kept kept) {
     Storage storage = parts.inlet().storage();
     this.retained = new RetainedRows(storage.tables(), background.workers());
     this.queues = new DeviceQueues(storage.log(), parts.topics(), settings);
-    this.tables = new DeviceTables(storage);
-    this.desk = new SessionDesk(parts.audit());
+    this.tables = new DeviceTables(storage, kept.ages());
+    this.desk = kept.sessions();
     PathRights rights = new PathRights(authority, settings.cluster());
     this.sending = new DeviceSending(parts, usual, settings, background.time(), rights, retained);
   }
+
+  /** What devices share with the retention. */
+  public record Kept(SessionDesk sessions, RetentionClock ages) {}
 
   /** What a protocol gets. */
   public DeviceServices with(BrokerServices broker) {

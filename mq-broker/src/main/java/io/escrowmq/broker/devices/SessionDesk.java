@@ -8,18 +8,20 @@ import io.escrowmq.spi.protocol.devices.DeviceSession;
 import io.escrowmq.spi.protocol.devices.DeviceSessions;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Passes operators' questions to the protocol that has sessions; without one there are none. */
-final class SessionDesk implements DeviceDesk {
+public final class SessionDesk implements DeviceDesk {
 
   private final StoredAuditLog audit;
   private volatile Optional<DeviceSessions> sessions = Optional.empty();
 
-  SessionDesk(StoredAuditLog audit) {
+  public SessionDesk(StoredAuditLog audit) {
     this.audit = audit;
   }
 
@@ -30,6 +32,11 @@ final class SessionDesk implements DeviceDesk {
 
   private synchronized void hide(DeviceSessions shown) {
     sessions = sessions.filter(it -> !it.equals(shown));
+  }
+
+  /** As {@link DeviceSessions#readUntil}. */
+  public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+    return sessions.map(it -> it.readUntil(queues)).orElse(Map.of());
   }
 
   @Override

@@ -45,7 +45,7 @@ record SentAgain(MessageLog log, Topics topics, Encoder encoder) {
     if (target == Target.TOPIC) {
       text = MessageProperties.remove(text, MessageProperties.RETRY_TOPIC);
       text = MessageProperties.remove(text, MessageProperties.ORIGIN_MESSAGE_ID);
-    } else if (MessageOrigin.all(letter.topic(), letter.propertiesText()).size() > 1) {
+    } else if (wasElsewhereBefore(letter)) {
       // The group read it among another group's letters: it still belongs to the first topic.
       String first = MessageOrigin.of(letter).orElseThrow();
       text = MessageProperties.set(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC, first);
@@ -56,6 +56,11 @@ record SentAgain(MessageLog log, Topics topics, Encoder encoder) {
         .reconsumeTimes(0)
         .propertiesText(text)
         .build();
+  }
+
+  private static boolean wasElsewhereBefore(Message letter) {
+    String own = MessageProperties.remove(letter.propertiesText(), MessageOrigin.MADE_OF);
+    return MessageOrigin.all(letter.topic(), own).size() > 1;
   }
 
   private QueueId retryQueue(Message letter) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -217,22 +218,32 @@ public final class OffsetTable implements AutoCloseable {
 
   /** Forgets every offset of the group, because an operator wants it; blocks. */
   public void forget(String group) {
+    forget(group, _ -> true);
+    moves.forgotten(group);
+  }
+
+  /** Forgets those in some topics, which a group that pops nothing no longer reads; blocks. */
+  public void forget(String group, Predicate<String> topics) {
     synchronized (writing) {
       synchronized (lock) {
-        accepted.keySet().removeIf(key -> key.group().equals(group));
+        accepted
+            .keySet()
+            .removeIf(key -> key.group().equals(group) && topics.test(key.queue().topic()));
       }
       List<Mutation> deletions = new ArrayList<>();
       Map<String, Long> before = new TreeMap<>();
       for (TableRow row : TableScan.all(storage.tables(), TABLE, Bytes.utf8(group + "@"))) {
-        deletions.add(new Mutation.Delete(TABLE, row.key()));
-        before.put(nameOf(Key.of(row).queue()), decode(row));
+        QueueId queue = Key.of(row).queue();
+        if (topics.test(queue.topic())) {
+          deletions.add(new Mutation.Delete(TABLE, row.key()));
+          before.put(nameOf(queue), decode(row));
+        }
       }
       if (!deletions.isEmpty()) {
         deletions.addFirst(audit.record("offsets.delete", group, before, Map.of()));
       }
       LargeChange.write(storage, deletions);
     }
-    moves.forgotten(group);
   }
 
   /** Writes everything accepted so far; blocks. */

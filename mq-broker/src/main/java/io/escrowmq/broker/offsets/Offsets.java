@@ -2,6 +2,7 @@ package io.escrowmq.broker.offsets;
 
 import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.Topics;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -19,7 +20,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Consumer offsets, queue bounds and look-ups, as clients ask for them. */
-public record Offsets(Storage storage, Topics topics, OffsetTable table) implements OffsetServices {
+public record Offsets(Storage storage, Topics topics, OffsetTable table, ReadChecks checks)
+    implements OffsetServices {
 
   private static final int MAX_FOUND = 1024;
   private static final int LOOK_BYTES = 1 << 20;
@@ -38,6 +40,7 @@ public record Offsets(Storage storage, Topics topics, OffsetTable table) impleme
   @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
     check(topics, consumerGroup, queue, offset);
+    checks.mayMove(consumerGroup, queue.topic());
     Failures.run(() -> {
       requireQueue(consumerGroup, queue);
       table.commit(consumerGroup, queue, offset);
@@ -100,7 +103,10 @@ public record Offsets(Storage storage, Topics topics, OffsetTable table) impleme
 
   @Override
   public Optional<Message> at(long position) {
-    return position < 0 ? Optional.empty() : Failures.translate(() -> storage.log().at(position));
+    return position < 0
+        ? Optional.empty()
+        : Failures.translate(() -> storage.log().at(position))
+            .filter(it -> !TopicNames.isOfHandOvers(it.topic()));
   }
 
   @Override

@@ -32,6 +32,7 @@ public record ReadSide(
     gate.checkOpen();
     checks.ensure(group);
     checks.mayConsume(group, topic);
+    checks.mayMove(group, topic);
     return checks.readable(topic).readQueues();
   }
 

@@ -25,10 +25,12 @@ import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ public record UnreadMessages(
     Topics topics,
     Groups.Registry registry,
     OffsetTable offsets,
+    Function<Set<QueueId>, Map<QueueId, Long>> readByDevices,
     BrokerSettings settings,
     Counters counters,
     TimeSource time)
@@ -62,15 +65,22 @@ public record UnreadMessages(
       return read;
     }
     TopicReaders readers = readersOf(queues);
+    Set<QueueId> ofGroups = new HashSet<>();
     for (QueueId queue : queues) {
       if (topics.isOfSagas(queue.topic())) {
         read.put(queue, SagaEngine.readUntil(storage.tables()));
       } else if (isInternal(queue.topic())) {
         read.put(queue, Long.MAX_VALUE);
       } else {
-        readers.readUntil(queue).ifPresent(offset -> read.put(queue, offset));
+        readers
+            .readUntil(queue)
+            .ifPresent(offset -> {
+              read.put(queue, offset);
+              ofGroups.add(queue);
+            });
       }
     }
+    readByDevices.apply(ofGroups).forEach((queue, offset) -> read.merge(queue, offset, Math::min));
     return read;
   }
 
@@ -82,13 +92,18 @@ public record UnreadMessages(
   @Override
   public synchronized void forgotten(Map<QueueId, QueueBounds> messages) {
     TopicReaders readers = readersOf(messages.keySet());
+    // A session that has missed messages is reported when it returns.
+    Set<QueueId> ofDevices = readByDevices.apply(messages.keySet()).keySet();
     List<Unread> lost = new ArrayList<>();
     messages.forEach((queue, gone) -> {
       String topic = queue.topic();
       Map<String, Map<QueueId, Long>> groups = readers.of(topic);
       groups.forEach(
           (group, offsets) -> lost.add(lost(group, queue, gone, offsets.getOrDefault(queue, 0L))));
-      if (groups.isEmpty() && !readers.isBroadcast(topic) && !isInternal(topic)) {
+      if (groups.isEmpty()
+          && !readers.isBroadcast(topic)
+          && !isInternal(topic)
+          && !ofDevices.contains(queue)) {
         String owner = TopicNames.isDeadLetter(topic) ? TopicNames.groupOf(topic) : "";
         long handled = ResendRetention.sentAgain(storage.tables(), queue, gone);
         lost.add(lost(owner, queue, gone, gone.min() + handled));

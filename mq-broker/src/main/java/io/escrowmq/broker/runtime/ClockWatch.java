@@ -29,6 +29,7 @@ public final class ClockWatch implements AutoCloseable {
   private static final long SMALLEST_STEP_MS = 1_000;
 
   private static final Duration LEAP = Duration.ofMinutes(10);
+  private static final Duration LEAP_BACK = Duration.ofMinutes(1);
   private static final Duration DOUBT = Duration.ofMinutes(15);
 
   /** Written at each start: the answer says how far the store's time is. */
@@ -42,6 +43,7 @@ public final class ClockWatch implements AutoCloseable {
   private long wallMs;
   private long nanos;
   private long doubtedUntilNanos;
+  private long evenSinceMs;
   private volatile boolean closed;
 
   public ClockWatch(Background background, Consumer<ClockStep> listener) {
@@ -51,6 +53,7 @@ public final class ClockWatch implements AutoCloseable {
     this.nanos = beganNanos;
     this.wallMs = background.time().nowMs();
     this.doubtedUntilNanos = beganNanos;
+    this.evenSinceMs = wallMs;
   }
 
   /** Compares with the store once, and with the monotonic clock from now on. */
@@ -63,6 +66,15 @@ public final class ClockWatch implements AutoCloseable {
   public synchronized boolean tellsAges() {
     look();
     return background.time().nanos() - doubtedUntilNanos >= 0;
+  }
+
+  /**
+   * The wall time of the broker's start or of the clock's last leap: earlier times tell nothing.
+   */
+  public synchronized long servingSinceMs() {
+    look();
+    evenSinceMs = Math.min(evenSinceMs, wallMs);
+    return evenSinceMs;
   }
 
   @Override
@@ -93,10 +105,14 @@ public final class ClockWatch implements AutoCloseable {
     wallMs = nowMs;
     if (-backMs > LEAP.toMillis()) {
       doubtedUntilNanos = nowNanos + DOUBT.toNanos();
+      evenSinceMs = nowMs;
       LOG.warn(
           "the clock leapt ahead by {} s: what waits for its time comes earlier. Put it right if it"
               + " is wrong",
           TimeUnit.MILLISECONDS.toSeconds(-backMs));
+    }
+    if (backMs > LEAP_BACK.toMillis()) {
+      evenSinceMs = nowMs;
     }
     if (backMs > SMALLEST_STEP_MS) {
       long upMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - beganNanos);

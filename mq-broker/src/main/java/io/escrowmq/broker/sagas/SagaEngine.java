@@ -2,6 +2,7 @@ package io.escrowmq.broker.sagas;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.Background;
+import io.escrowmq.broker.runtime.ClockWatch;
 import io.escrowmq.broker.runtime.Counters;
 import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.runtime.Gate;
@@ -67,8 +68,6 @@ public final class SagaEngine implements AutoCloseable {
 
   private final AtomicBoolean looking = new AtomicBoolean();
 
-  private final long servingSinceMs;
-
   /** Null until memory is known to agree with the store, and again after a failure. */
   private @Nullable String secret;
 
@@ -82,13 +81,13 @@ public final class SagaEngine implements AutoCloseable {
       Gate gate,
       SagaMail mail,
       StoredAuditLog audit,
-      Counters counters) {}
+      Counters counters,
+      ClockWatch clock) {}
 
   public SagaEngine(World world) {
     this.world = world;
     this.tables = new SagaTables(world.storage().tables());
     this.cache = new SagaCache(tables);
-    this.servingSinceMs = world.background().time().nowMs();
   }
 
   /** Goes on where the store is; blocks for one row. */
@@ -349,7 +348,9 @@ public final class SagaEngine implements AutoCloseable {
         return fired;
       }
       batch.add(new Mutation.Delete(SagaTables.TIMERS, timer.key()));
-      batch.saga(timer.id()).ifPresent(saga -> batch.add(batch.turn(saga).tick(servingSinceMs)));
+      batch
+          .saga(timer.id())
+          .ifPresent(saga -> batch.add(batch.turn(saga).tick(world.clock().servingSinceMs())));
       fired = true;
     }
     if (timers.size() < ROWS_AT_ONCE) {

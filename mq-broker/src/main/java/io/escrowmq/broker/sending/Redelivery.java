@@ -88,6 +88,7 @@ public final class Redelivery {
         original.thenCompose(found -> {
           Message meant =
               found
+                  .filter(message -> !TopicNames.isOfHandOvers(message.topic()))
                   .filter(message -> isMeant(request, message))
                   .orElseThrow(() -> notFound(request));
           return parts
@@ -241,6 +242,7 @@ public final class Redelivery {
     if (!MessageOrigin.holdsFailed(original.topic())) {
       text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC);
       text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID);
+      text = MessageProperties.remove(text, MessageOrigin.MADE_OF);
     }
     if (!again || MessageProperties.find(text, MessageProperties.RETRY_TOPIC).isEmpty()) {
       text = MessageProperties.set(text, MessageProperties.RETRY_TOPIC, original.topic());

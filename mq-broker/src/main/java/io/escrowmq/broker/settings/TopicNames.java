@@ -58,6 +58,13 @@ public final class TopicNames {
     return topic.startsWith(DEAD_LETTER_PREFIX);
   }
 
+  /**
+   * Whether its queues have events on their way through a stream application: they are no topic's.
+   */
+  public static boolean isOfHandOvers(String topic) {
+    return topic.indexOf(':') >= 0;
+  }
+
   /** The group of a retry or dead-letter topic. */
   public static String groupOf(String topic) {
     return topic.substring(isRetry(topic) ? RETRY_PREFIX.length() : DEAD_LETTER_PREFIX.length());

@@ -100,6 +100,7 @@ final class Applications {
     if (before.isEmpty() || !before.get().row().equals(row)) {
       Failures.await(world.side().storage().write(WriteBatch.of(StreamTables.put(row))));
       before.ifPresentOrElse(it -> it.stored(row), () -> add(row));
+      before.ifPresent(it -> it.showOnlyWhatItReads(world.side().offsets()));
     }
   }
 

@@ -31,8 +31,7 @@ import java.util.Set;
  * clock, then the tasks, then the ends of the queues. So whoever has read a queue to that end has
  * all that the tasks had sent when they were that far. Thread-safe; blocks.
  */
-record EventReads(
-    StreamEngine.World world, Applications applications, Arrivals arrivals, long servingSinceMs) {
+record EventReads(StreamEngine.World world, Applications applications, Arrivals arrivals) {
   /** Of a usual event in an answer, besides its body. */
   private static final int EVENT_BYTES = 32;
 
@@ -141,7 +140,7 @@ record EventReads(
       QueueBounds bounds = world.side().log().bounds(queues.get(i));
       pages.add(new ReadEvents.Page(bounds.min(), bounds.max(), events.get(i)));
     }
-    return new ReadEvents.Answer(nowMs, servingSinceMs, revision, pages, tasks);
+    return new ReadEvents.Answer(nowMs, world.clock().servingSinceMs(), revision, pages, tasks);
   }
 
   private PackedEvents read(

@@ -1,18 +1,22 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Assignment;
 import io.escrowmq.stream.coordinator.StateSize;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * What a broker has in memory of one application. Its rows of tasks may be older than the store's:
@@ -107,5 +111,18 @@ final class KnownApplication {
     if (position > shown.getOrDefault(queue, 0L)) {
       offsets.commitSoon(name(), queue, shown.merge(queue, position, Math::max));
     }
+  }
+
+  /** What it no longer reads is no lag, and not unread. The rows of tasks keep the positions. */
+  void showOnlyWhatItReads(OffsetTable offsets) {
+    ApplicationRow now = row;
+    Set<String> read = new HashSet<>(now.plan().inputs());
+    now.plan().handOvers().forEach(step -> read.add(now.handOverTopic(step)));
+    Predicate<String> dropped =
+        topic ->
+            !read.contains(topic)
+                && (now.formerInputs().contains(topic) || TopicNames.isOfHandOvers(topic));
+    shown.keySet().removeIf(queue -> dropped.test(queue.topic()));
+    offsets.forget(name(), dropped);
   }
 }

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Dead letters of stream applications, and their way back. Stateless. */
 final class Letters {
@@ -56,7 +57,20 @@ final class Letters {
             .propertiesText(text)
             .build()
             .stamped(failed.queueOffset(), failed.position(), 0);
-    return world.side().redelivery().deadLetterOf(application.name(), told);
+    Mutation.Append dead = world.side().redelivery().deadLetterOf(application.name(), told);
+    return letter.route().isEmpty() ? dead : ofEveryInput(dead, application);
+  }
+
+  /** Joins and state may have put anything into it: a denial of any input keeps it closed. */
+  private static Mutation ofEveryInput(Mutation.Append dead, ApplicationRow application) {
+    String inputs =
+        application.everyInput().stream()
+            .filter(it -> !MessageOrigin.isRetry(it))
+            .collect(Collectors.joining(" "));
+    String text =
+        MessageProperties.append(dead.message().propertiesText(), MessageOrigin.MADE_OF, inputs);
+    return new Mutation.Append(
+        dead.queue(), dead.message().toBuilder().propertiesText(text).build());
   }
 
   /** Its properties; without the longest ones, where a letter would have no room for its own. */

@@ -3,6 +3,7 @@ package io.escrowmq.broker.streams;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.messages.Encoder;
 import io.escrowmq.broker.pop.ReadSide;
+import io.escrowmq.broker.runtime.ClockWatch;
 import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.runtime.Ids;
 import io.escrowmq.broker.runtime.Inlet;
@@ -59,7 +60,8 @@ public final class StreamEngine implements StreamServices {
       Encoder encoder,
       Ids ids,
       StoredAuditLog audit,
-      BrokerSettings settings) {
+      BrokerSettings settings,
+      ClockWatch clock) {
     StreamTables tables() {
       return new StreamTables(side.storage());
     }
@@ -91,7 +93,7 @@ public final class StreamEngine implements StreamServices {
   public StreamEngine(World world) {
     this.world = world;
     this.applications = new Applications(world);
-    this.events = new EventReads(world, applications, arrivals, world.nowMs());
+    this.events = new EventReads(world, applications, arrivals);
     this.commits = new Commits(world);
   }
 
@@ -108,6 +110,14 @@ public final class StreamEngine implements StreamServices {
           "group " + group + " is a stream application, whose positions belong to its state",
           "To begin anew with both: ./mq streams reset " + group);
     }
+  }
+
+  /** Whether the group is an application that has the topic as an input. */
+  public boolean reads(String group, String topic) {
+    return applications
+        .find(group)
+        .filter(it -> it.row().plan().inputs().contains(topic))
+        .isPresent();
   }
 
   /** Messages of the queue can be read. Does not block. */

@@ -4,9 +4,14 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
+import java.util.function.BiPredicate;
 
 /** What is asked of everybody who wants messages. Thread-safe. */
-public record ReadChecks(GroupTable groups, Topics topics, Throttle throttle) {
+public record ReadChecks(
+    GroupTable groups,
+    Topics topics,
+    Throttle throttle,
+    BiPredicate<String, String> readsAsStream) {
 
   /** Creates the group if it is missing and that is allowed; may block. */
   public void ensure(String group) {
@@ -39,6 +44,16 @@ public record ReadChecks(GroupTable groups, Topics topics, Throttle throttle) {
           ErrorCode.NO_PERMISSION,
           "group " + group + " may not read topic " + topic,
           "An operator forbade it; the same request (353) allows it again.");
+    }
+  }
+
+  /** Refuses to move a group in a topic where its offsets only show where an application is. */
+  public void mayMove(String group, String topic) {
+    if (readsAsStream.test(group, topic)) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "group %s is a stream application, which reads topic %s itself".formatted(group, topic),
+          "Consume with another group.");
     }
   }
 }

@@ -39,6 +39,9 @@ final class Cycle {
   /** The broker's clock when it last answered. */
   long nowMs;
 
+  /** No watermark goes beyond it. */
+  final long latestMs;
+
   final StateChanges state;
   final Outputs outputs;
 
@@ -70,6 +73,7 @@ final class Cycle {
     this.number = number;
     this.single = single;
     this.nowMs = nowMs;
+    this.latestMs = world.settings().latestMs();
     this.world = world;
     this.routing = routing;
     this.state = new StateChanges(number);

@@ -17,12 +17,13 @@ final class News {
   /** Of no task at all. */
   static final long UNLIMITED = Long.MAX_VALUE;
 
-  /** A broker's clock counts as far as this instance's agrees: closed windows stay closed. */
-  private static final long MOST_AHEAD_MS = 60_000;
-
   private final long nowMs;
   private final long silentSinceMs;
   private final long idleTimeMs;
+
+  /** What is later by both clocks was written down while one of them was wrong. */
+  private final long futureMs;
+
   private final Map<TaskName, ReadEvents.Standing> tasks = new HashMap<>();
   private final Map<Program.Upstream, Lowest> lowest = new HashMap<>();
   private final Set<TaskName> own;
@@ -39,7 +40,8 @@ final class News {
     this.nowMs = answer.nowMs();
     long idleSinceMs = nowMs - settings.idleAfter().toMillis();
     this.silentSinceMs = answer.servingSinceMs() <= idleSinceMs ? idleSinceMs : Long.MIN_VALUE;
-    this.idleTimeMs = Math.min(nowMs, settings.clock().millis() + MOST_AHEAD_MS);
+    this.idleTimeMs = Math.min(nowMs, settings.latestMs());
+    this.futureMs = Math.max(nowMs, settings.latestMs());
     this.own = own;
     answer.tasks().forEach(it -> tasks.put(it.name(), it));
   }
@@ -81,7 +83,7 @@ final class News {
       if (upstream.watermark().equals(TaskRow.ARRIVAL)) {
         return nowMs;
       }
-      if (activeMs <= silentSinceMs) {
+      if (activeMs <= silentSinceMs || (activeMs > futureMs && silentSinceMs != Long.MIN_VALUE)) {
         return Math.max(watermark, idleTimeMs);
       }
     }

@@ -20,6 +20,14 @@ public record Settings(
     int partitions,
     InstantSource clock) {
 
+  /** A broker's clock counts as far as this instance's agrees: closed windows stay closed. */
+  private static final long MOST_AHEAD_MS = 60_000;
+
+  /** The latest time that a broker is believed. */
+  long latestMs() {
+    return clock.millis() + MOST_AHEAD_MS;
+  }
+
   /** What becomes of an event that fails each time. */
   public enum Poison {
     PARK,

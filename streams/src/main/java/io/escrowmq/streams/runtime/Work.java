@@ -155,8 +155,8 @@ public final class Work {
   void done() {
     if (toldMs != Task.NO_TIME) {
       // An event that is dated ahead must not close the windows of all others.
-      task.advance(0, Math.min(toldMs, arrivedMs));
-      task.now.activeMs = Math.max(task.now.activeMs, arrivedMs);
+      task.advance(0, Math.min(toldMs, Math.min(arrivedMs, cycle.latestMs)));
+      task.now.activeMs = Math.max(Math.min(task.now.activeMs, cycle.nowMs), arrivedMs);
     }
     task.now.late += late ? 1 : 0;
   }

@@ -43,6 +43,7 @@ final class Directory {
     }
   }
 
+  /** Its end is by {@link World#steadyMs}: a wrong clock must not end it. */
   record Away(long incarnation, long endsAtMs) implements Entry {
 
     @Override

@@ -9,6 +9,7 @@ import io.escrowmq.device.topics.rows.WillRow;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Tables;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ record Recovery(World world, Directory directory, Wills wills) {
           changes.add(() -> journal.delete(DeviceTable.READERS, row.key()));
         });
     Map<SessionKey, Long> incarnations = new HashMap<>();
+    Map<Duration, Long> tooOld = new HashMap<>();
     journal.scan(
         DeviceTable.SESSIONS,
         Bytes.EMPTY,
@@ -43,7 +45,7 @@ record Recovery(World world, Directory directory, Wills wills) {
           SessionKey key = SessionKey.of(row.key());
           SessionRow session = SessionRow.of(row.value());
           incarnations.put(key, session.incarnation());
-          changes.add(session(key, session, readers));
+          changes.add(session(key, session, readers, leftMs(session, tooOld)));
         });
     journal.scan(
         DeviceTable.RECEIVED,
@@ -68,30 +70,37 @@ record Recovery(World world, Directory directory, Wills wills) {
   }
 
   private Runnable session(
-      SessionKey key, SessionRow row, Map<String, Map<QueueId, Long>> readers) {
+      SessionKey key, SessionRow row, Map<String, Map<QueueId, Long>> readers, long leftMs) {
+    Directory.Away away = new Directory.Away(row.incarnation(), world.steadyMs() + leftMs);
     if (row.awaySinceMs() != SessionRow.CONNECTED) {
-      Directory.Away away = away(row);
       return () -> directory.put(key, away);
     }
     Map<QueueId, Long> reached = new HashMap<>();
     Reach.of(row)
         .among(readers.keySet())
         .forEach(topic -> reached.putAll(readers.getOrDefault(topic, Map.of())));
-    SessionRow left = row.left(world.time().nowMs(), reached);
+    SessionRow left = row.left(world.storeMs(), reached);
     Bytes lifted = left.value();
     // Without the readers' offsets it gets messages again, which is better than to lose it.
     Bytes value =
         lifted.size() <= Tables.MAX_VALUE_BYTES
             ? lifted
             : row.left(left.awaySinceMs(), Map.of()).value();
-    Directory.Away away = away(left);
     return () -> {
       world.journal().put(DeviceTable.SESSIONS, key.bytes(), value);
       directory.put(key, away);
     };
   }
 
-  private static Directory.Away away(SessionRow row) {
-    return new Directory.Away(row.incarnation(), row.awaySinceMs() + row.expirySeconds() * 1000);
+  /**
+   * The clock may be wrong at a start: unless the store has seen its time pass, it has it again.
+   */
+  private long leftMs(SessionRow row, Map<Duration, Long> tooOld) {
+    Duration expiry = Duration.ofSeconds(row.expirySeconds());
+    if (row.awaySinceMs() == SessionRow.CONNECTED) {
+      return expiry.toMillis();
+    }
+    long beforeMs = tooOld.computeIfAbsent(expiry, world.services().rows()::writtenBefore);
+    return row.awaySinceMs() < beforeMs ? 0 : expiry.toMillis();
   }
 }

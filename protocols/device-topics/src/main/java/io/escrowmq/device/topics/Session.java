@@ -86,6 +86,7 @@ final class Session {
 
   void detached() {
     state = State.DETACHED;
+    world.agenda().forget(this);
   }
 
   /** Closes its connection, which then leaves as any other. */
@@ -105,6 +106,7 @@ final class Session {
     return state == State.ATTACHED
         && flights.underWay() < identity.window()
         && waitingBytes < MOST_WAITING_BYTES
+        && world.agenda().hasRoomFor(this)
         && link.hasRoom();
   }
 
@@ -155,10 +157,12 @@ final class Session {
   /** The same once all rows that have changed are written. */
   void sayAfterRows(int bytes, Runnable word) {
     waitingBytes += bytes;
+    world.agenda().countWaiting(bytes);
     world
         .journal()
         .then(() -> {
           waitingBytes -= bytes;
+          world.agenda().countWaiting(-bytes);
           word.run();
           wake();
         });

@@ -86,7 +86,7 @@ final class Sessions {
       throw new BrokerException(
           ErrorCode.THROTTLED,
           mostPerUser + " sessions of this user are kept, which is the limit",
-          "End some with mq device end, or raise escrowmq.mqtt.max-sessions-per-user.");
+          "End some with ./mq device end, or raise escrowmq.mqtt.max-sessions-per-user.");
     }
     boolean writes = hasRow || wantsRow || hello.will().isPresent() || wills.has(key);
     world
@@ -104,7 +104,7 @@ final class Sessions {
     boolean goesOn =
         !hello.cleanStart()
             && directory.find(key) instanceof Directory.Away away
-            && away.endsAtMs() > world.time().nowMs();
+            && away.endsAtMs() > world.steadyMs();
     return goesOn ? row(key) : Optional.empty();
   }
 
@@ -140,9 +140,10 @@ final class Sessions {
       return;
     }
     entry.attachment().fence();
-    long nowMs = world.time().nowMs();
     boolean stays =
-        session.identity.stored() && expirySeconds > 0 && write(session, expirySeconds, nowMs);
+        session.identity.stored()
+            && expirySeconds > 0
+            && write(session, expirySeconds, world.storeMs());
     session.detached();
     subscriptions.endAll(session);
     if (vanished) {
@@ -151,7 +152,8 @@ final class Sessions {
       wills.takeBack(key);
     }
     if (stays) {
-      directory.put(key, new Directory.Away(entry.incarnation(), nowMs + expirySeconds * 1000));
+      directory.put(
+          key, new Directory.Away(entry.incarnation(), world.steadyMs() + expirySeconds * 1000));
     } else {
       forget(key);
     }
@@ -203,7 +205,7 @@ final class Sessions {
 
   /** Ends what has had its time. */
   void expire() {
-    for (SessionKey key : directory.expired(world.time().nowMs())) {
+    for (SessionKey key : directory.expired(world.steadyMs())) {
       world.counters().count(World.Event.SESSIONS_EXPIRED);
       forget(key);
     }

@@ -19,9 +19,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** The sessions as operators see them. Thread-safe; each call waits for the hub. */
+/** The sessions as operators see them. Thread-safe; most calls wait for the hub. */
 record ShownSessions(Hub hub) implements DeviceSessions {
 
   @Override
@@ -137,5 +139,24 @@ record ShownSessions(Hub hub) implements DeviceSessions {
   @Override
   public List<DeviceTrouble> troubles() {
     return hub.world.troubles().current();
+  }
+
+  @Override
+  public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+    DeviceLog log = hub.world.services().log();
+    // A wildcard does not stand for the topics of the system.
+    Set<QueueId> readable =
+        queues.stream()
+            .filter(it -> log.queues(it.topic()) > 0 && DevicePaths.levelOf(it.topic()).isPresent())
+            .collect(Collectors.toSet());
+    if (readable.isEmpty()) {
+      return Map.of();
+    }
+    Map<QueueId, Long> read =
+        new HashMap<>(new StoredCursors(hub.world.journal()).lowest(readable));
+    readable.stream()
+        .filter(it -> hub.feeds.wants(it.topic()))
+        .forEach(it -> read.putIfAbsent(it, Long.MAX_VALUE));
+    return read;
   }
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What all parts of the sessions work with. Journal, agenda and wills are for the hub's thread.
@@ -61,6 +62,16 @@ record World(
         new Agenda(),
         new Troubles(time),
         new Counters<>(Event.class));
+  }
+
+  /** The wall clock, but never behind the store's time, by which the age of rows is told. */
+  long storeMs() {
+    return Math.max(time.nowMs(), services.rows().reachedMs());
+  }
+
+  /** A clock that nobody sets. */
+  long steadyMs() {
+    return TimeUnit.NANOSECONDS.toMillis(time.nanos());
   }
 
   /** Stores a message with rows; false if a precondition failed. On any thread; never blocks. */

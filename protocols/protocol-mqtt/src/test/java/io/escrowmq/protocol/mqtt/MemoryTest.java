@@ -9,7 +9,9 @@ import io.escrowmq.dev.mqtt.Greeting;
 import io.escrowmq.dev.mqtt.Wire;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.messages.PlainMessage;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +62,28 @@ final class MemoryTest {
         assertThat(member.take().text().substring(0, 2)).isEqualTo(number);
       }
       await().until(() -> own.figure("unsent-bytes") == 0);
+    }
+  }
+
+  @Test
+  void messagesThatWaitForTheRowsOfTheirSessionsHaveOneLimitTogether() throws Exception {
+    int sessions = 8;
+    try (MqttFixture own = MqttFixture.plain()) {
+      own.device().publish("bulk", "makes the topic");
+      List<Device> devices = new ArrayList<>();
+      for (int number = 0; number < sessions; number++) {
+        devices.add(own.connect(Greeting.of("d" + number).durable()));
+        devices.getLast().subscribe("bulk", 2);
+      }
+      own.trouble = new BrokerException(ErrorCode.STORE_UNAVAILABLE, "the store is away", "Wait.");
+      own.send(PlainMessage.of("bulk", new byte[4_000_000]));
+      await().until(() -> own.figure("messages-delivered-total") > 0);
+      // The desk answers between two turns of the hub.
+      assertThat(own.desk().find("", "d0")).isPresent();
+      assertThat(own.figure("messages-delivered-total")).isEqualTo(5);
+
+      own.trouble = null;
+      devices.forEach(device -> assertThat(device.take().text()).hasSize(4_000_000));
     }
   }
 }

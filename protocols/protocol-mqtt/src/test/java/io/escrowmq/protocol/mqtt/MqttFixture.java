@@ -145,8 +145,14 @@ final class MqttFixture implements AutoCloseable {
 
   /** Stops the protocol as a server does, and starts it again. */
   void restart() {
+    restartAhead(Duration.ZERO);
+  }
+
+  /** The same with a clock that is wrong by so much: for the store, no time has passed. */
+  void restartAhead(Duration time) {
     server.drain(Duration.ofSeconds(20));
     server.close();
+    later(time);
     start();
   }
 
@@ -285,6 +291,16 @@ final class MqttFixture implements AutoCloseable {
     @Override
     public List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit) {
       return real.rows().scan(table, prefix, after, limit);
+    }
+
+    @Override
+    public long writtenBefore(Duration age) {
+      return real.rows().writtenBefore(age);
+    }
+
+    @Override
+    public long reachedMs() {
+      return real.rows().reachedMs();
     }
 
     @Override

@@ -10,16 +10,22 @@ import io.escrowmq.dev.mqtt.Greeting;
 import io.escrowmq.dev.mqtt.Wire;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.devices.DeviceSession;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -252,5 +258,52 @@ final class SessionTest extends WithServer {
     assertEnds(connected, 0x98);
     assertThat(watcher.take().text()).isEqualTo("ended");
     assertThat(server.rows("audit")).isEqualTo(2);
+  }
+
+  @Test
+  void aClockThatIsAheadAtTheStartEndsNoSessionAndTimeThatPassesDoes() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      for (String id : List.of("returns", "stays-away")) {
+        Device device = own.connect(Greeting.of(id).resuming().with(SESSION_EXPIRY, 5_000L));
+        device.subscribe("news", 1);
+        device.disconnect();
+        await().until(() -> !own.desk().find("", id).orElseThrow().connected());
+      }
+      own.device().publish("news", "acknowledged");
+
+      own.restartAhead(Duration.ofDays(10));
+      assertThat(own.connect(Greeting.of("returns").durable()).take().text())
+          .isEqualTo("acknowledged");
+      own.later(Duration.ofSeconds(5_000));
+      await().until(() -> own.desk().find("", "stays-away").isEmpty());
+    }
+  }
+
+  @Test
+  void aFullDiskKeepsWhatASessionNeedsAndWhatDevicesReadIsNotToldAsUnread() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      QueueId plant = new QueueId("plant", 0);
+      QueueId live = new QueueId("live", 0);
+      own.device().publish("plant", "before");
+      Device away = own.connect(Greeting.of("away").durable());
+      away.subscribe("#", 1);
+      away.disconnect();
+      await().until(() -> !own.desk().find("", "away").orElseThrow().connected());
+      own.device().publish("plant", "missed");
+      Device present = own.subscriber("live", 0);
+      own.device().publish("live", "seen");
+      assertThat(present.take().text()).isEqualTo("seen");
+      own.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 16));
+      own.broker.offsets().commit("g", plant, 2);
+      QueueReaders readers = (QueueReaders) own.broker.operations().retention();
+
+      assertThat(readers.readUntil(Set.of(plant))).containsEntry(plant, 1L);
+      QueueId letters = new QueueId("%DLQ%g", 0);
+      own.broker.topics().createOrUpdate(TopicConfig.of(letters.topic(), 1));
+      readers.forgotten(Map.of(live, new QueueBounds(0, 1), letters, new QueueBounds(0, 1)));
+      assertThat(own.broker.operations().retention().deleted())
+          .map(RetentionReport.Unread::topic)
+          .containsExactly(letters.topic());
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ProducerRights;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
@@ -81,6 +82,9 @@ record Access(Authority authority, Caller caller, Resource cluster) {
 
   void requireTopic(String topic, Set<Action> anyOf) {
     require(Resource.topic(topic), anyOf);
+    if (topic.equals(SagaDesk.TOPIC) && anyOf.equals(SUB)) {
+      requireMessages(topic, anyOf); // they are those of other topics
+    }
   }
 
   void requireGroup(String group, Set<Action> anyOf) {

@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.devices;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableRow;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -26,4 +27,17 @@ public interface DeviceRows {
    * @return false if a precondition failed
    */
   CompletionStage<Boolean> write(List<Mutation> changes);
+
+  /**
+   * The time, in milliseconds since the epoch, before which everything was written at least so long
+   * ago, whatever the clock shows: see {@code RetentionClock}. 0 if that is unknown. Blocks.
+   */
+  default long writtenBefore(Duration age) {
+    return 0;
+  }
+
+  /** The least time that a row can say if {@link #writtenBefore} is to judge it. Never blocks. */
+  default long reachedMs() {
+    return 0;
+  }
 }

@@ -13,6 +13,9 @@ import java.util.stream.Stream;
  */
 public final class MessageOrigin {
 
+  /** The property with all topics that a stream may have made a message of, between blanks. */
+  public static final String MADE_OF = "EMQ_STREAM_INPUTS";
+
   private static final String RETRY = "%RETRY%";
   private static final String DEAD_LETTERS = "%DLQ%";
 
@@ -61,14 +64,16 @@ public final class MessageOrigin {
 
   /**
    * Every topic that a message says it comes from, first the one that its group read it from. There
-   * are two where that held the dead letters of another group.
+   * are more where that held the dead letters of another group, or a stream has made it.
    *
    * @param topic that the message is in
    */
   public static List<String> all(String topic, String propertiesText) {
     return holdsFailed(topic)
-        ? Stream.of(MessageProperties.RETRY_TOPIC, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC)
+        ? Stream.of(
+                MessageProperties.RETRY_TOPIC, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC, MADE_OF)
             .flatMap(name -> MessageProperties.find(propertiesText, name).stream())
+            .flatMap(names -> Stream.of(names.split(" ", -1)))
             .filter(name -> !name.isEmpty())
             .distinct()
             .toList()

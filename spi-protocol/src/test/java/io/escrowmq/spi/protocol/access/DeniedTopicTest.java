@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.protocol.messages.Withheld;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.PolicyEntry;
@@ -107,6 +108,13 @@ final class DeniedTopicTest {
           "TransactionDesk.proposals",
           "TransactionDesk.trail");
 
+  private static final PolicyEntry DENIAL =
+      new PolicyEntry(
+          ResourcePattern.parse("Topic:payroll*").orElseThrow(),
+          Set.of(Action.ALL),
+          List.of(),
+          Decision.DENY);
+
   private static final Principal OPERATOR =
       new Principal(
           new User(
@@ -115,15 +123,7 @@ final class DeniedTopicTest {
               User.Type.NORMAL,
               User.Status.ENABLED,
               Set.of(Role.OPERATE, Role.SETTLE)),
-          new Acl(
-              "ann",
-              List.of(
-                  new PolicyEntry(
-                      ResourcePattern.parse("Topic:payroll*").orElseThrow(),
-                      Set.of(Action.ALL),
-                      List.of(),
-                      Decision.DENY)),
-              List.of()));
+          new Acl("ann", List.of(DENIAL), List.of()));
 
   @Test
   void noRoleOpensWhatAnEntryDenies() throws Exception {
@@ -139,6 +139,31 @@ final class DeniedTopicTest {
     calls
         .answers()
         .forEach((call, answer) -> assertThat(tells(answer.orElse(""))).as(call).isFalse());
+  }
+
+  @Test
+  void whoIsDeniedATopicConsumesNoSagasWhateverElseHeMay() throws Exception {
+    List<PolicyEntry> entries = List.of(allowing("Topic:*"), allowing("Group:*"), DENIAL);
+    Principal consumer =
+        new Principal(
+            new User("bob", new Secret("x"), User.Type.NORMAL, User.Status.ENABLED),
+            new Acl("bob", entries, List.of()));
+
+    EveryCall calls =
+        new EveryCall(new Samples(consumer, SagaDesk.TOPIC, Samples.message(SagaDesk.TOPIC, "")));
+    calls.makeAll();
+
+    assertThat(calls.answered())
+        .contains("OffsetServices.bounds")
+        .doesNotContain("ConsumeServices.pull", "PopServices.pop", "StreamServices.events");
+  }
+
+  private static PolicyEntry allowing(String resources) {
+    return new PolicyEntry(
+        ResourcePattern.parse(resources).orElseThrow(),
+        Set.of(Action.SUB),
+        List.of(),
+        Decision.ALLOW);
   }
 
   /** Whether there is a message in it, or something about messages. */

@@ -1,0 +1,60 @@
+package io.escrowmq.device.topics;
+
+import io.escrowmq.device.topics.rows.DeviceTable;
+import io.escrowmq.device.topics.rows.Journal;
+import io.escrowmq.device.topics.rows.ReaderRow;
+import io.escrowmq.device.topics.rows.SessionRow;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Where stored sessions would go on after a crash. It reads their rows, on any thread; blocks. */
+record StoredCursors(Journal journal) {
+
+  /** The lowest offset that a session still needs, for those of the queues that one reads. */
+  Map<QueueId, Long> lowest(Set<QueueId> queues) {
+    // First: a session that falls behind is written before the readers move on.
+    Map<QueueId, Long> readers = new HashMap<>();
+    journal.scan(
+        DeviceTable.READERS,
+        Bytes.EMPTY,
+        row -> {
+          ReaderRow reader = ReaderRow.of(row.key(), row.value());
+          readers.put(reader.queue(), reader.offset());
+        });
+    Map<String, List<QueueId>> byTopic =
+        queues.stream().collect(Collectors.groupingBy(QueueId::topic));
+    Map<QueueId, Long> lowest = new HashMap<>();
+    journal.scan(
+        DeviceTable.SESSIONS,
+        Bytes.EMPTY,
+        row -> {
+          SessionRow session = SessionRow.of(row.value());
+          // Messages with QoS 0 are not kept for anybody.
+          Reach.of(
+                  session.filters().stream()
+                      .map(SessionRow.Wanted::filter)
+                      .filter(it -> it.qos() > 0))
+              .among(byTopic.keySet())
+              .flatMap(topic -> byTopic.getOrDefault(topic, List.of()).stream())
+              .forEach(queue -> lowest.merge(queue, needed(session, queue, readers), Math::min));
+        });
+    return lowest;
+  }
+
+  private static long needed(SessionRow session, QueueId queue, Map<QueueId, Long> readers) {
+    boolean level =
+        session.awaySinceMs() == SessionRow.CONNECTED && !session.behind().containsKey(queue);
+    long offset = Math.max(session.cursor(queue), level ? readers.getOrDefault(queue, 0L) : 0);
+    for (SessionRow.Unfinished flight : session.flights()) {
+      if (flight.source() instanceof SessionRow.InQueue place && place.queue().equals(queue)) {
+        offset = Math.min(offset, place.offset());
+      }
+    }
+    return offset;
+  }
+}
