@@ -175,7 +175,7 @@ public final class Broker implements BrokerServices, AutoCloseable {
 
   /** What protocols for devices need beside the usual services. */
   public DeviceServices devices() {
-    return parts.devices.with(as(Caller.NOBODY));
+    return parts.devices.with(this);
   }
 
   @Override

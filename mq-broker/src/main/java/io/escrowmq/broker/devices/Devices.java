@@ -5,8 +5,10 @@ import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.sending.Sending;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.DeviceSend;
 import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.PopLeases;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.access.PathRights;
@@ -20,6 +22,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -57,9 +60,16 @@ public final class Devices {
   /** What devices share with the retention. */
   public record Kept(SessionDesk sessions, RetentionClock ages) {}
 
-  /** What a protocol gets. */
+  /** What a protocol gets, of a broker that asks for no rights. */
   public DeviceServices with(BrokerServices broker) {
-    return new Door(broker, sending, queues, tables, retained, desk);
+    return new Door(
+        broker.as(Caller.NOBODY),
+        broker.consuming().popping().leases(),
+        sending,
+        queues,
+        tables,
+        retained,
+        desk);
   }
 
   /** What operators get. */
@@ -79,6 +89,7 @@ public final class Devices {
 
   private record Door(
       BrokerServices broker,
+      PopLeases leases,
       DeviceSending sending,
       DeviceQueues log,
       DeviceRows rows,
@@ -95,6 +106,12 @@ public final class Devices {
     public CompletionStage<SendServices.SentOnce> publishOnce(
         Caller caller, SendRequest request, SendServices.SendKey key) {
       return Failures.translateStage(() -> sending.publishOnce(caller, request, key));
+    }
+
+    @Override
+    public CompletionStage<List<Delivery.Outcome>> giveBack(
+        String consumerGroup, List<Delivery> deliveries) {
+      return leases.hold(consumerGroup, deliveries, 0);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.devices.DeviceSessions;
 import io.escrowmq.spi.protocol.devices.RetainedMessages;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.Registration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -31,6 +32,15 @@ public interface DeviceServices {
   /** The same without rows, and once for each key: see {@link SendServices#sendOnce}. */
   CompletionStage<SendServices.SentOnce> publishOnce(
       Caller caller, SendRequest request, SendServices.SendKey key);
+
+  /**
+   * Gives messages back to their group at once. No right is asked: the member that popped them may
+   * have lost its own since. Never blocks.
+   */
+  default CompletionStage<List<Delivery.Outcome>> giveBack(
+      String consumerGroup, List<Delivery> deliveries) {
+    return broker().consuming().popping().leases().hold(consumerGroup, deliveries, 0);
+  }
 
   /** Queues, without a group. */
   DeviceLog log();

@@ -297,11 +297,11 @@ final class SharedFeed {
         .blocking()
         .execute(() -> {
           try {
+            if (!back.isEmpty()) {
+              var _ = world.services().giveBack(member.group(), back).toCompletableFuture().join();
+            }
             if (!done.isEmpty()) {
               var _ = popping.ack(member.group(), done).toCompletableFuture().join();
-            }
-            if (!back.isEmpty()) {
-              var _ = popping.leases().hold(member.group(), back, 0).toCompletableFuture().join();
             }
           } catch (RuntimeException e) {
             LOG.debug(

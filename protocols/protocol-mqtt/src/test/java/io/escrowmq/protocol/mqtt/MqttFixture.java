@@ -9,6 +9,7 @@ import io.escrowmq.dev.mqtt.Device;
 import io.escrowmq.dev.mqtt.Greeting;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.DeviceSend;
 import io.escrowmq.spi.protocol.DeviceServices;
@@ -301,6 +302,11 @@ final class MqttFixture implements AutoCloseable {
     @Override
     public long reachedMs() {
       return real.rows().reachedMs();
+    }
+
+    @Override
+    public CompletionStage<List<Delivery.Outcome>> giveBack(String group, List<Delivery> back) {
+      return real.giveBack(group, back);
     }
 
     @Override

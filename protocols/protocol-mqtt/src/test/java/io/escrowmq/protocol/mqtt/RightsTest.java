@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Users, and rights down to the path. */
 final class RightsTest extends WithServer {
@@ -200,6 +201,7 @@ final class RightsTest extends WithServer {
   }
 
   @Test
+  @Timeout(50) // sooner than its lease ends
   void whatWaitsForAMemberThatLosesItsGroupGoesToOthers() {
     allow("slow", "ALLOW Sub Group:shift", "ALLOW Sub Topic:work", "ALLOW Sub Topic:news");
     Device ann = as("ann", Greeting.of(""));
