@@ -3,20 +3,25 @@ package io.escrowmq.commandline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 
 /** Every command that the server suggests is one. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SuggestedCommandsTest {
 
   private static final Path TREE = Path.of("..");
@@ -36,6 +41,12 @@ final class SuggestedCommandsTest {
   private static final Pattern TEXT = Pattern.compile("\"([a-z][a-z-]* [^\"]*)\"");
   private static final Pattern RUN_BOOK = Pattern.compile("`mq ([^`]*)`");
 
+  private static final Set<String> NO_PRODUCT =
+      Set.of("src/test", "../samples", "../benchmarks", "../packaging");
+
+  private final CommandLine cli = new CommandLine(new Cli());
+  private Map<Path, String> sources = Map.of();
+
   private static List<String> found(Pattern pattern, String text) {
     return pattern.matcher(text).results().map(match -> match.group(1)).toList();
   }
@@ -47,31 +58,37 @@ final class SuggestedCommandsTest {
     return VALUES.matcher(whole).replaceAll(match -> match.group(1).endsWith("\"") ? "X" : "X\"");
   }
 
-  private static Set<String> ofTheCode() throws IOException {
-    Set<String> all = new TreeSet<>();
-    try (Stream<Path> files = Files.find(TREE, 14, (path, _) -> isSource(path))) {
-      for (Path file : files.toList()) {
-        all.addAll(found(SUGGESTED, texts(file)));
+  /** The texts of the product's sources. Most of the tree is what builds have made. */
+  private static Map<Path, String> textsBelow(Path folder) throws IOException {
+    Map<Path, String> all = new TreeMap<>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+      for (Path entry : entries) {
+        String name = entry.getFileName().toString();
+        if (name.endsWith(".java")) {
+          all.put(entry, texts(entry));
+        } else if (Files.isDirectory(entry)
+            && !name.startsWith(".")
+            && !NO_PRODUCT.contains(folder.getFileName() + "/" + name)
+            && !name.equals("target")) {
+          all.putAll(textsBelow(entry));
+        }
       }
     }
     return all;
   }
 
-  private static boolean isSource(Path path) {
-    String name = path.toString();
-    return name.endsWith(".java")
-        && name.contains("/src/main/java/")
-        && !name.contains("/samples/")
-        && !name.contains("/benchmarks/");
+  @BeforeAll
+  void read() throws IOException {
+    sources = textsBelow(TREE);
   }
 
-  private static List<String> wrong(Iterable<String> commands) {
+  private List<String> wrong(Iterable<String> commands) {
     List<String> wrong = new ArrayList<>();
     for (String command : commands) {
       String[] words = command.strip().split("\\s+", -1);
       if (!OF_THE_SCRIPT.contains(words[0]) && !command.equals("X")) {
         try {
-          new CommandLine(new Cli()).parseArgs(words);
+          cli.parseArgs(words);
         } catch (ParameterException e) {
           // One that lacks something is named and not written out.
           if (!(e instanceof MissingParameterException)) {
@@ -84,31 +101,27 @@ final class SuggestedCommandsTest {
   }
 
   @Test
-  void errorsAndLogLinesNameCommandsThatExist() throws IOException {
-    Set<String> commands = ofTheCode();
+  void errorsAndLogLinesNameCommandsThatExist() {
+    Set<String> commands = new TreeSet<>();
+    sources.values().forEach(text -> commands.addAll(found(SUGGESTED, text)));
     assertThat(commands).hasSizeGreaterThan(10).contains("cluster status");
     assertThat(wrong(commands)).isEmpty();
   }
 
   /** Only that is replaced by what can be typed where the server runs. */
   @Test
-  void commandsAreNamedWithTheirDotAndSlash() throws IOException {
+  void commandsAreNamedWithTheirDotAndSlash() {
     Pattern bare =
         Pattern.compile(
-            "\"[^\"\n]*['( ](mq (%s) )"
-                .formatted(String.join("|", new CommandLine(new Cli()).getSubcommands().keySet())));
-    try (Stream<Path> files = Files.find(TREE, 14, (path, _) -> isSource(path))) {
-      for (Path file : files.filter(it -> !it.toString().contains("/packaging/")).toList()) {
-        assertThat(found(bare, texts(file))).as(file.toString()).isEmpty();
-      }
-    }
+            "\"[^\"\n]*['( ](mq (%s) )".formatted(String.join("|", cli.getSubcommands().keySet())));
+    sources.forEach((file, text) -> assertThat(found(bare, text)).as(file.toString()).isEmpty());
   }
 
   @Test
   void findingsNameCommandsThatExist() throws IOException {
     Path source =
         TREE.resolve("mq-server/src/main/java/io/escrowmq/server/overview/Inspection.java");
-    Set<String> known = new CommandLine(new Cli()).getSubcommands().keySet();
+    Set<String> known = cli.getSubcommands().keySet();
     List<String> commands =
         found(TEXT, texts(source)).stream()
             .filter(text -> known.contains(text.substring(0, text.indexOf(' '))))
