@@ -4,6 +4,7 @@ import io.escrowmq.light.ClientException;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.streams.runtime.Instance;
 import io.escrowmq.streams.runtime.Program;
 import io.escrowmq.streams.runtime.RemoteBroker;
@@ -17,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +37,12 @@ final class RunningStreams implements Streams {
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private volatile String trouble = "";
 
-  RunningStreams(Graph graph, Builder builder, Supplier<EscrowClient> clients, boolean ownsClient) {
+  RunningStreams(
+      Graph graph,
+      Builder builder,
+      Supplier<EscrowClient> clients,
+      boolean ownsClient,
+      UnaryOperator<StreamRequests> network) {
     Program program = graph.compile(builder.poison());
     this.graph = graph;
     this.client = clients.get();
@@ -50,7 +57,10 @@ final class RunningStreams implements Streams {
     Settings settings = builder.settings(member, Layout.PARTITIONS, InstantSource.system());
     this.instance =
         new Instance(
-            program, settings, () -> RemoteBroker.all(wire), () -> System.nanoTime() / 1_000_000);
+            program,
+            settings,
+            () -> RemoteBroker.all(wire).stream().map(network).toList(),
+            () -> System.nanoTime() / 1_000_000);
     wire.prepare();
     try {
       Optional<ClientException> outage = wire.outage();

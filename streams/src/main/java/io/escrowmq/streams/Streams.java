@@ -3,6 +3,7 @@ package io.escrowmq.streams;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.light.EscrowClient;
+import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.streams.runtime.Settings;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A running instance of an application. Start as many as you like, anywhere: they share its tasks,
@@ -123,7 +125,14 @@ public interface Streams extends AutoCloseable {
      *     on with the state that is stored under its name
      */
     public Streams start(Topology topology) {
-      return new RunningStreams((Graph) topology, this, client, ownsClient);
+      return start(topology, UnaryOperator.identity());
+    }
+
+    /**
+     * With something between the instance and each broker, which gives equal ways for equal ones.
+     */
+    Streams start(Topology topology, UnaryOperator<StreamRequests> network) {
+      return new RunningStreams((Graph) topology, this, client, ownsClient, network);
     }
 
     OnPoison poison() {

@@ -2,6 +2,7 @@ package io.escrowmq.crash;
 
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Keyed;
+import io.escrowmq.streams.RoughNetwork;
 import io.escrowmq.streams.Streams;
 import io.escrowmq.streams.Topology;
 import io.escrowmq.streams.Windows;
@@ -51,11 +52,9 @@ final class StreamsMain {
   public static void main(String[] arguments) throws IOException {
     // With so little memory, state is read from the broker all the time. No queue is ever idle.
     try (Streams _ =
-        Streams.connect(arguments[0])
-            .lease(LEASE)
-            .memory(20_000)
-            .idleAfter(Duration.ofDays(1))
-            .start(topology())) {
+        RoughNetwork.start(
+            Streams.connect(arguments[0]).lease(LEASE).memory(20_000).idleAfter(Duration.ofDays(1)),
+            topology())) {
       System.in.transferTo(OutputStream.nullOutputStream());
     }
   }
