@@ -41,8 +41,7 @@ final class SuggestedCommandsTest {
   private static final Pattern TEXT = Pattern.compile("\"([a-z][a-z-]* [^\"]*)\"");
   private static final Pattern RUN_BOOK = Pattern.compile("`mq ([^`]*)`");
 
-  private static final Set<String> NO_PRODUCT =
-      Set.of("src/test", "../samples", "../benchmarks", "../packaging");
+  private static final Set<String> NO_PRODUCT = Set.of("src/test", "../samples", "../benchmarks");
 
   private final CommandLine cli = new CommandLine(new Cli());
   private Map<Path, String> sources = Map.of();
