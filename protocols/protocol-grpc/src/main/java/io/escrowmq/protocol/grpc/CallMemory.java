@@ -44,7 +44,7 @@ final class CallMemory extends ServerStreamTracer {
   private @Nullable Consumer<CallException> refuse;
   private long arriving;
   private long afterRefusal;
-  private boolean refused;
+  private @Nullable CallException refused;
   private long held;
   private long unsent;
   private boolean over;
@@ -109,7 +109,7 @@ final class CallMemory extends ServerStreamTracer {
     CallException reason;
     synchronized (this) {
       arriving += more;
-      afterRefusal += refused ? more : 0;
+      afterRefusal += refused == null ? 0 : more;
       if (afterRefusal > MOST_AFTER_REFUSAL_BYTES) {
         throw Status.RESOURCE_EXHAUSTED
             .withDescription("the request was refused and goes on")
@@ -124,10 +124,21 @@ final class CallMemory extends ServerStreamTracer {
       }
       refusal = refuse;
       refuse = null;
-      refused = true;
+      refused = refused == null ? reason : refused;
     }
     if (refusal != null) {
       refusal.accept(reason);
+    }
+  }
+
+  /**
+   * The rest of a refused request can arrive before its call is ended.
+   *
+   * @throws CallException the reason, if it was refused on its way
+   */
+  synchronized void requireNotRefused() {
+    if (refused != null) {
+      throw refused;
     }
   }
 

@@ -96,6 +96,7 @@ final class Request<Q extends Message> {
    * @throws CallException if it is too long, finds no room, or is no request
    */
   Q read(CallMemory memory) {
+    memory.requireNotRefused();
     try {
       return packed ? memory.unpacking(() -> parse(memory)) : parse(memory);
     } catch (RequestSize.ExceededException e) {

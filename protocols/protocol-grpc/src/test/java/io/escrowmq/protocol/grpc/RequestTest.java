@@ -186,6 +186,16 @@ final class RequestTest {
     begun(node).requireRoom();
   }
 
+  /** A stream is ended by another thread, which may come after the one that reads. */
+  @Test
+  void aRequestThatWasRefusedOnItsWayIsNotRead() {
+    memory.inboundWireSize(MOST_BYTES + 1);
+    memory.inboundMessageRead(0, MOST_BYTES + 1, MOST_BYTES + 1);
+    assertThatThrownBy(() -> new Request<>(KINDS.getFirst(), new byte[0], false).read(memory))
+        .isInstanceOfSatisfying(
+            CallException.class, e -> assertThat(e.code()).isEqualTo(Code.PAYLOAD_TOO_LARGE));
+  }
+
   private static CallMemory begun(GrpcNode node) {
     CallMemory memory = new CallMemory(node);
     memory.serverCallStarted(
