@@ -112,7 +112,7 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
   @Override
   public boolean reachable(String producerGroup) {
     Line line = lines.get(producerGroup);
-    return line == null ? members.reachable(producerGroup) : line.open(steadyMs());
+    return line == null ? members.reachable(producerGroup) : line.open(time.steadyMs());
   }
 
   @Override
@@ -121,7 +121,7 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
     if (line == null) {
       return members.ask(question);
     }
-    if (!line.open(steadyMs())) {
+    if (!line.open(time.steadyMs())) {
       return CompletableFuture.completedFuture(new Asked.NotWritten());
     }
     if (!line.begin()) {
@@ -131,7 +131,7 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
         .toCompletableFuture()
         .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
         .handle((answer, error) -> {
-          long pauseMs = line.end(error == null, steadyMs());
+          long pauseMs = line.end(error == null, time.steadyMs());
           if (error != null && pauseMs > 0) {
             log.warn(
                 "Transactions of producer group {} cannot be checked by {}; it is left alone for"
@@ -154,11 +154,6 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
   @Override
   public void close() {
     lines.values().forEach(line -> line.check.close());
-  }
-
-  /** The monotonic clock, which nobody puts back. */
-  private long steadyMs() {
-    return TimeUnit.NANOSECONDS.toMillis(time.nanos());
   }
 
   private CompletionStage<Asked> answered(

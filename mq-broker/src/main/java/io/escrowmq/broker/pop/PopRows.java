@@ -17,7 +17,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The rows of a group in a queue. Neither groups nor topics can have the separator in their names.
@@ -135,7 +134,7 @@ final class PopRows {
     }
     // Never longer than it was made for: the clock may have been put back since.
     long leftMs = Math.min(visibleAtMs - time.nowMs(), Math.max(0, visibleAtMs - id.popTimeMs()));
-    long endsAtMs = TimeUnit.NANOSECONDS.toMillis(time.nanos()) + leftMs;
+    long endsAtMs = time.steadyMs() + leftMs;
     return new Lease(
         id, visibleAtMs, endsAtMs, new String(attempt, StandardCharsets.UTF_8), attempts);
   }

@@ -14,7 +14,6 @@ import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** What pulls and pops are served from, and the rules for both. Thread-safe; may block. */
 public record ReadSide(
@@ -73,6 +72,6 @@ public record ReadSide(
 
   /** The monotonic clock, which nobody puts back. */
   long steadyMs() {
-    return TimeUnit.NANOSECONDS.toMillis(time().nanos());
+    return time().steadyMs();
   }
 }

@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -85,7 +84,7 @@ public final class StreamEngine implements StreamServices {
     }
 
     long steadyMs() {
-      return TimeUnit.NANOSECONDS.toMillis(side.time().nanos());
+      return side.time().steadyMs();
     }
   }
 

@@ -9,6 +9,11 @@ public interface TimeSource {
   /** Monotonic clock, nanoseconds from an arbitrary origin; only differences mean anything. */
   long nanos();
 
+  /** The monotonic clock in milliseconds. */
+  default long steadyMs() {
+    return nanos() / 1_000_000;
+  }
+
   /** The machine's own clocks. */
   static TimeSource system() {
     return SystemTimeSource.INSTANCE;

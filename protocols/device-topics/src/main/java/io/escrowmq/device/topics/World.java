@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 
 /**
  * What all parts of the sessions work with. Journal, agenda and wills are for the hub's thread.
@@ -71,7 +70,7 @@ record World(
 
   /** A clock that nobody sets. */
   long steadyMs() {
-    return TimeUnit.NANOSECONDS.toMillis(time.nanos());
+    return time.steadyMs();
   }
 
   /** Stores a message with rows; false if a precondition failed. On any thread; never blocks. */
