@@ -80,8 +80,13 @@ public record UnreadMessages(
             });
       }
     }
-    readByDevices.apply(ofGroups).forEach((queue, offset) -> read.merge(queue, offset, Math::min));
+    readByDevices(ofGroups).forEach((queue, offset) -> read.merge(queue, offset, Math::min));
     return read;
+  }
+
+  /** Reads the rows of all sessions, unless there is no queue. */
+  private Map<QueueId, Long> readByDevices(Set<QueueId> queues) {
+    return queues.isEmpty() ? Map.of() : readByDevices.apply(queues);
   }
 
   private TopicReaders readersOf(Set<QueueId> queues) {
@@ -93,7 +98,12 @@ public record UnreadMessages(
   public synchronized void forgotten(Map<QueueId, QueueBounds> messages) {
     TopicReaders readers = readersOf(messages.keySet());
     // A session that has missed messages is reported when it returns.
-    Set<QueueId> ofDevices = readByDevices.apply(messages.keySet()).keySet();
+    Set<QueueId> ofDevices =
+        readByDevices(
+                messages.keySet().stream()
+                    .filter(it -> readers.of(it.topic()).isEmpty() && !isInternal(it.topic()))
+                    .collect(Collectors.toSet()))
+            .keySet();
     List<Unread> lost = new ArrayList<>();
     messages.forEach((queue, gone) -> {
       String topic = queue.topic();

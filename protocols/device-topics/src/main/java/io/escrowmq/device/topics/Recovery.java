@@ -26,15 +26,11 @@ record Recovery(World world, Directory directory, Wills wills) {
     Journal journal = world.journal();
     List<Runnable> changes = new ArrayList<>();
     Map<String, Map<QueueId, Long>> readers = new HashMap<>();
-    journal.scan(
-        DeviceTable.READERS,
-        Bytes.EMPTY,
-        row -> {
-          ReaderRow reader = ReaderRow.of(row.key(), row.value());
-          readers
-              .computeIfAbsent(reader.queue().topic(), _ -> new HashMap<>())
-              .put(reader.queue(), reader.offset());
-          changes.add(() -> journal.delete(DeviceTable.READERS, row.key()));
+    ReaderRow.offsets(journal)
+        .forEach((queue, offset) -> {
+          readers.computeIfAbsent(queue.topic(), _ -> new HashMap<>()).put(queue, offset);
+          changes.add(
+              () -> journal.delete(DeviceTable.READERS, new ReaderRow(queue, offset).key()));
         });
     Map<SessionKey, Long> incarnations = new HashMap<>();
     Map<Duration, Long> tooOld = new HashMap<>();

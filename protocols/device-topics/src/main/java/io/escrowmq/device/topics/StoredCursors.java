@@ -18,14 +18,7 @@ record StoredCursors(Journal journal) {
   /** The lowest offset that a session still needs, for those of the queues that one reads. */
   Map<QueueId, Long> lowest(Set<QueueId> queues) {
     // First: a session that falls behind is written before the readers move on.
-    Map<QueueId, Long> readers = new HashMap<>();
-    journal.scan(
-        DeviceTable.READERS,
-        Bytes.EMPTY,
-        row -> {
-          ReaderRow reader = ReaderRow.of(row.key(), row.value());
-          readers.put(reader.queue(), reader.offset());
-        });
+    Map<QueueId, Long> readers = ReaderRow.offsets(journal);
     Map<String, List<QueueId>> byTopic =
         queues.stream().collect(Collectors.groupingBy(QueueId::topic));
     Map<QueueId, Long> lowest = new HashMap<>();
@@ -47,9 +40,7 @@ record StoredCursors(Journal journal) {
   }
 
   private static long needed(SessionRow session, QueueId queue, Map<QueueId, Long> readers) {
-    boolean level =
-        session.awaySinceMs() == SessionRow.CONNECTED && !session.behind().containsKey(queue);
-    long offset = Math.max(session.cursor(queue), level ? readers.getOrDefault(queue, 0L) : 0);
+    long offset = session.cursorAfterCrash(queue, readers.getOrDefault(queue, 0L));
     for (SessionRow.Unfinished flight : session.flights()) {
       if (flight.source() instanceof SessionRow.InQueue place && place.queue().equals(queue)) {
         offset = Math.min(offset, place.offset());

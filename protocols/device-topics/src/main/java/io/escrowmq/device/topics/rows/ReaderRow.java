@@ -4,6 +4,8 @@ import io.escrowmq.device.topics.messages.FieldReader;
 import io.escrowmq.device.topics.messages.FieldWriter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueId;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Connected sessions have had everything below this offset, unless their rows say otherwise. */
 public record ReaderRow(QueueId queue, long offset) {
@@ -18,6 +20,19 @@ public record ReaderRow(QueueId queue, long offset) {
   /** The value of its row. */
   public Bytes value() {
     return Bytes.wrap(new FieldWriter().number(FORMAT, 1).number(offset, 8).toArray());
+  }
+
+  /** All that are stored, by their queues. Blocks. */
+  public static Map<QueueId, Long> offsets(Journal journal) {
+    Map<QueueId, Long> offsets = new HashMap<>();
+    journal.scan(
+        DeviceTable.READERS,
+        Bytes.EMPTY,
+        row -> {
+          ReaderRow reader = of(row.key(), row.value());
+          offsets.put(reader.queue(), reader.offset());
+        });
+    return offsets;
   }
 
   /** What a row says. */

@@ -114,14 +114,20 @@ public record SessionRow(
     return exact != null ? exact : level.getOrDefault(queue, 0L);
   }
 
+  /** The same whether it is away or not, with the stored offset of the queue's reader. */
+  public long cursorAfterCrash(QueueId queue, long reader) {
+    boolean follows = awaySinceMs == CONNECTED && !behind.containsKey(queue);
+    return follows ? Math.max(cursor(queue), reader) : cursor(queue);
+  }
+
   /**
-   * The same after a crash, which ended its connection.
+   * This row after a crash, which ended its connection.
    *
    * @param readers the stored offsets of the queues that it reads
    */
   public SessionRow left(long nowMs, Map<QueueId, Long> readers) {
     Map<QueueId, Long> reached = new HashMap<>(level);
-    readers.forEach((queue, offset) -> reached.merge(queue, offset, Math::max));
+    readers.forEach((queue, offset) -> reached.put(queue, cursorAfterCrash(queue, offset)));
     reached.keySet().removeAll(behind.keySet());
     return new SessionRow(
         incarnation, expirySeconds, nowMs, address, filters, reached, behind, flights);
