@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** The listener of a cluster's server: it passes every connection on. Thread-safe. */
-record RelayServer(Listener listener) implements ProtocolServer {
+record RelayServer(Listener listener, Relay relay) implements ProtocolServer {
 
   private static final Duration FOLLOW = Duration.ofSeconds(1);
 
@@ -25,7 +25,7 @@ record RelayServer(Listener listener) implements ProtocolServer {
       listener.bind(context, relay::pass);
       listener.threads.everyBlocking(FOLLOW, relay::follow);
       listener.accept(", and passes connections on to the first broker");
-      return new RelayServer(listener);
+      return new RelayServer(listener, relay);
     } catch (RuntimeException e) {
       listener.close();
       throw e;
@@ -39,7 +39,9 @@ record RelayServer(Listener listener) implements ProtocolServer {
 
   @Override
   public Map<String, Long> statistics() {
-    return listener.statistics();
+    Map<String, Long> statistics = listener.statistics();
+    statistics.put("connections-without-broker-total", relay.turnedAway());
+    return statistics;
   }
 
   @Override

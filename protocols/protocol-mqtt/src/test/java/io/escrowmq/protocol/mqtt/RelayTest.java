@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.ServerPlan;
@@ -68,6 +69,10 @@ final class RelayTest {
       new MqttFixture(MqttFixture.queues(1), Map.of(), Optional.of(cluster));
 
   private InetSocketAddress front(Cluster known) {
+    return relay(known).endpoints().get("mqtt");
+  }
+
+  private ProtocolServer relay(Cluster known) {
     ProtocolContext context =
         new ProtocolContext(
             broker.broker,
@@ -80,10 +85,7 @@ final class RelayTest {
             "127.0.0.1",
             "127.0.0.1",
             Map.of("port", "0", "event-loops", "1", "connect-timeout", "10m"));
-    return broker
-        .closing(new MqttProtocolProvider().start(settings, context))
-        .endpoints()
-        .get("mqtt");
+    return broker.closing(new MqttProtocolProvider().start(settings, context));
   }
 
   private Device connect(InetSocketAddress front, Greeting greeting) {
@@ -124,8 +126,10 @@ final class RelayTest {
 
   @Test
   void connectionsEndWhenTheBrokerIsAwayOrHasMoved() {
-    InetSocketAddress front = front(cluster);
+    ProtocolServer relay = relay(cluster);
+    InetSocketAddress front = relay.endpoints().get("mqtt");
     assertThat(broker.closing(Device.at(front, 5)).read()).isEmpty();
+    assertThat(relay.statistics()).containsEntry("connections-without-broker-total", 1L);
     cluster.address = Optional.of(broker.address());
     Device device = connect(front, Greeting.of(""));
 

@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ public final class Relay {
   private final Map<Channel, InetSocketAddress> passed = new ConcurrentHashMap<>();
 
   private final AtomicBoolean reachable = new AtomicBoolean(true);
+  private final LongAdder turnedAway = new LongAdder();
   private volatile Optional<byte[]> key = Optional.empty();
 
   /**
@@ -132,7 +134,13 @@ public final class Relay {
             });
   }
 
+  /** How many connections were closed because the broker was not reached. */
+  public long turnedAway() {
+    return turnedAway.sum();
+  }
+
   private void unreachable(Pipe up, String why) {
+    turnedAway.increment();
     if (reachable.getAndSet(false)) {
       LOG.warn("Connections of devices are closed until their broker is reached: {}", why);
     }
