@@ -21,6 +21,7 @@ public final class Message {
   /** The bits of a body's checksum that the layout keeps. */
   static final int STORED_CHECKSUM = 0x7FFFFFFF;
 
+  /** Never written, and given out as read-only views only. */
   private final ByteBuffer bytes;
 
   /** The properties where they are known as text: whoever built the message reads them again. */
@@ -42,7 +43,7 @@ public final class Message {
    * @throws IllegalArgumentException if lengths inside the record do not add up
    */
   public static Message wrap(ByteBuffer record) {
-    Message message = new Message(record.slice().asReadOnlyBuffer());
+    Message message = new Message(record.slice());
     message.checkLengths();
     return message;
   }
@@ -53,12 +54,12 @@ public final class Message {
    * @param properties what {@link #propertiesText()} would read
    */
   static Message built(ByteBuffer record, String properties) {
-    return new Message(record.asReadOnlyBuffer(), properties);
+    return new Message(record, properties);
   }
 
   /** The whole record, position 0 to its size. A new read-only view on each call. */
   public ByteBuffer bytes() {
-    return bytes.duplicate();
+    return bytes.asReadOnlyBuffer();
   }
 
   /** Size of the record in bytes. */
@@ -68,7 +69,7 @@ public final class Message {
 
   /** A message with bytes of its own. */
   public Message copy() {
-    return new Message(writable().asReadOnlyBuffer());
+    return new Message(writable());
   }
 
   private ByteBuffer writable() {
@@ -79,12 +80,12 @@ public final class Message {
   public Message stamped(long queueOffset, long position, long storeTimeMs) {
     ByteBuffer copy = writable();
     stamp(copy, queueOffset, position, storeTimeMs);
-    return new Message(copy.asReadOnlyBuffer());
+    return new Message(copy);
   }
 
   /** A copy that says another queue number. */
   public Message withQueue(int queue) {
-    return new Message(writable().putInt(MessageFormat.QUEUE, queue).asReadOnlyBuffer());
+    return new Message(writable().putInt(MessageFormat.QUEUE, queue));
   }
 
   /** A copy in another queue of the topic, stored by the server at another address. */
@@ -101,13 +102,13 @@ public final class Message {
     ByteBuffer copy = writable().putInt(MessageFormat.QUEUE, queue);
     int at = MessageFormat.storeHostAt(systemFlag());
     copy.put(at, address).putInt(at + address.length, storeHost.getPort());
-    return new Message(copy.asReadOnlyBuffer());
+    return new Message(copy);
   }
 
   /** A copy that says how often consumers gave it back. */
   public Message withReconsumeTimes(int times) {
     int at = MessageFormat.reconsumeTimesAt(systemFlag());
-    return new Message(writable().putInt(at, times).asReadOnlyBuffer());
+    return new Message(writable().putInt(at, times));
   }
 
   /**
@@ -193,7 +194,7 @@ public final class Message {
 
   /** The body. A new read-only view on each call. */
   public ByteBuffer body() {
-    return bytes.slice(bodyAt(), bodyLength());
+    return bytes.slice(bodyAt(), bodyLength()).asReadOnlyBuffer();
   }
 
   /** Length of the body in bytes. */
@@ -296,6 +297,9 @@ public final class Message {
   }
 
   private String text(int at, int length) {
+    if (bytes.hasArray()) {
+      return new String(bytes.array(), bytes.arrayOffset() + at, length, UTF_8);
+    }
     byte[] utf8 = new byte[length];
     bytes.get(at, utf8);
     return new String(utf8, UTF_8);

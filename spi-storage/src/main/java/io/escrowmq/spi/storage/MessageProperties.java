@@ -93,12 +93,8 @@ public final class MessageProperties {
    * existing property of that name is overruled (readers take the last), not removed.
    */
   public static String append(String text, String name, String value) {
-    StringBuilder result = new StringBuilder(text.length() + name.length() + value.length() + 3);
-    result.append(text);
-    if (!text.isEmpty() && text.charAt(text.length() - 1) != VALUE_END) {
-      result.append(VALUE_END);
-    }
-    return result.append(name).append(NAME_END).append(value).append(VALUE_END).toString();
+    boolean ended = text.isEmpty() || text.charAt(text.length() - 1) == VALUE_END;
+    return (ended ? text : text + VALUE_END) + name + NAME_END + value + VALUE_END;
   }
 
   /** The text without any property of that name; the others stay byte for byte as they are. */

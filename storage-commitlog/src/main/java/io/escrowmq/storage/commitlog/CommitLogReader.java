@@ -11,6 +11,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.engine.AppendListeners;
 import io.escrowmq.storage.commitlog.log.RecordReader;
+import io.escrowmq.storage.commitlog.views.BodyRef;
 import io.escrowmq.storage.commitlog.views.IndexEntry;
 import io.escrowmq.storage.commitlog.views.QueueState;
 import io.escrowmq.storage.commitlog.views.Queues;
@@ -98,32 +99,53 @@ record CommitLogReader(
 
   private void collect(
       QueueState queue, long from, long max, ReadLimits limits, List<Message> messages) {
-    long offset = from;
+    long end = Math.min(max, from + limits.maxMessages());
     long bytes = 0;
-    while (offset < max) {
-      long wanted = Math.min(max, offset + limits.maxMessages() - messages.size());
-      List<IndexEntry> entries = queues.entries(queue, offset, wanted);
+    boolean more = true;
+    while (more && from + messages.size() < end) {
+      long offset = from + messages.size();
+      List<IndexEntry> entries = queues.entries(queue, offset, end);
       if (entries.isEmpty()) {
         throw new StorageException.Corrupt(
             "the index of " + queue.id() + " has no entry for offset " + offset);
       }
+      int fitting = 0;
       for (IndexEntry entry : entries) {
         bytes += entry.body().size();
-        boolean full = messages.size() == limits.maxMessages() || bytes > limits.maxBytes();
-        if (full && !messages.isEmpty()) {
-          return;
-        }
-        Optional<Message> message = message(queue, offset, entry);
-        if (message.isEmpty()) {
-          return;
-        }
-        messages.add(message.get());
-        offset++;
+        fitting += bytes <= limits.maxBytes() || offset + fitting == from ? 1 : 0;
       }
-      if (messages.size() >= limits.maxMessages()) {
+      add(queue, offset, entries.subList(0, fitting), messages);
+      more = from + messages.size() == offset + entries.size();
+    }
+  }
+
+  /** Adds the messages from the offset on, until one that retention took meanwhile. */
+  private void add(QueueState queue, long offset, List<IndexEntry> entries, List<Message> to) {
+    long[] positions = new long[entries.size()];
+    byte[][] bytes = new byte[entries.size()][];
+    for (int i = 0; i < positions.length; i++) {
+      BodyRef body = entries.get(i).body();
+      positions[i] = body.position();
+      bytes[i] = new byte[body.offset() + body.size()];
+    }
+    int read = records.fill(positions, bytes);
+    for (int i = 0; i < read; i++) {
+      BodyRef body = entries.get(i).body();
+      ByteBuffer record = ByteBuffer.wrap(bytes[i]).slice(body.offset(), body.size());
+      to.add(stamped(record, offset + i, entries.get(i)));
+    }
+    for (int i = read; i < positions.length; i++) {
+      Optional<Message> moved = message(queue, offset + i, entries.get(i));
+      if (moved.isEmpty()) {
         return;
       }
+      to.add(moved.get());
     }
+  }
+
+  private static Message stamped(ByteBuffer record, long offset, IndexEntry entry) {
+    Message.stamp(record, offset, entry.position(), entry.storeTimeMs());
+    return Message.wrap(record);
   }
 
   /** The stamped message; empty if retention took it meanwhile. */
@@ -133,8 +155,7 @@ record CommitLogReader(
       Optional<ByteBuffer> bytes =
           records.message(entry.body().position(), entry.body().offset(), entry.body().size());
       if (bytes.isPresent()) {
-        Message.stamp(bytes.get(), offset, entry.position(), entry.storeTimeMs());
-        return Optional.of(Message.wrap(bytes.get()));
+        return Optional.of(stamped(bytes.get(), offset, entry));
       }
       if (offset < bounds(queue.id()).min()) {
         return Optional.empty();

@@ -34,11 +34,33 @@ public record RecordReader(Segments segments) {
     if (!read(position, record, length)) {
       return Optional.empty();
     }
-    ByteBuffer view = ByteBuffer.wrap(record);
-    if (FrameDecoder.validRecord(view, 0, 0, length) != length) {
-      throw damaged(position, length);
+    verify(position, record);
+    return Optional.of(ByteBuffer.wrap(record).slice(offset, size));
+  }
+
+  /**
+   * Reads many records, each into an array of its length.
+   *
+   * @return how many: the segment of the next one was deleted
+   * @throws StorageException.Corrupt if a checksum does not match
+   */
+  public int fill(long[] positions, byte[][] records) {
+    int read;
+    try {
+      read = segments.read(positions, records);
+    } catch (IOException | InternalError e) {
+      throw unreadable("the records from log position " + positions[0] + " on", e);
     }
-    return Optional.of(view.slice(offset, size));
+    for (int i = 0; i < read; i++) {
+      verify(positions[i], records[i]);
+    }
+    return read;
+  }
+
+  private static void verify(long position, byte[] record) {
+    if (FrameDecoder.validRecord(ByteBuffer.wrap(record), 0, 0, record.length) != record.length) {
+      throw damaged(position, record.length);
+    }
   }
 
   /** What lies at an address, if it is the address of a message. Any number is allowed. */
@@ -81,11 +103,15 @@ public record RecordReader(Segments segments) {
     try {
       return segments.read(position, target, 0, length);
     } catch (IOException | InternalError e) {
-      throw StorageException.retriable(
-          "cannot read " + length + " bytes at log position " + position + ": " + e.getMessage(),
-          "Check the device that holds the data directory.",
-          e);
+      throw unreadable(length + " bytes at log position " + position, e);
     }
+  }
+
+  private static StorageException unreadable(String what, Throwable cause) {
+    return StorageException.retriable(
+        "cannot read " + what + ": " + cause.getMessage(),
+        "Check the device that holds the data directory.",
+        cause);
   }
 
   private static StorageException.Corrupt damaged(long position, int length) {

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Segment {
 
+  private static final int CACHE_LINE_BYTES = 64;
+
+  /** Further on in a record, the processor fetches ahead by itself. */
+  private static final int LOOKED_AT_BYTES = 512;
+
   private final Path path;
   private final SegmentHeader header;
   private final DiskFile file;
@@ -99,6 +104,24 @@ public final class Segment {
       MemorySegment.copy(mapped, ValueLayout.JAVA_BYTE, position - base(), target, at, length);
     } else {
       readFully(ByteBuffer.wrap(target, at, length), position);
+    }
+  }
+
+  /**
+   * Reads some of many pieces. The caller holds a reference.
+   *
+   * <p>The records of a queue lie between those of others, so that each one waits for the memory. A
+   * look at all of them first lets these waits overlap.
+   */
+  void read(long[] positions, byte[][] targets, int from, int to) throws IOException {
+    MemorySegment mapped = mappable ? mapping() : null;
+    for (int i = from; i < to && mapped != null; i++) {
+      for (int at = 0; at < Math.min(targets[i].length, LOOKED_AT_BYTES); at += CACHE_LINE_BYTES) {
+        targets[i][at] = mapped.get(ValueLayout.JAVA_BYTE, positions[i] - base() + at);
+      }
+    }
+    for (int i = from; i < to; i++) {
+      read(positions[i], targets[i], 0, targets[i].length);
     }
   }
 

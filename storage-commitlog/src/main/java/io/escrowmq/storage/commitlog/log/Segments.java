@@ -140,6 +140,31 @@ public final class Segments implements AutoCloseable {
     }
   }
 
+  /** Fills each array from its position; tells how many, up to one whose segment was deleted. */
+  int read(long[] positions, byte[][] targets) throws IOException {
+    int done = 0;
+    while (done < positions.length) {
+      Segment segment = at(positions[done]).orElse(null);
+      int end = done;
+      while (segment != null
+          && end < positions.length
+          && positions[end] >= segment.base()
+          && positions[end] + targets[end].length <= segment.end()) {
+        end++;
+      }
+      if (segment == null || end == done || !segment.acquire()) {
+        break;
+      }
+      try {
+        segment.read(positions, targets, done, end);
+      } finally {
+        segment.release();
+      }
+      done = end;
+    }
+    return done;
+  }
+
   /** Lets a segment be created step by step. */
   @FunctionalInterface
   interface Pace {
