@@ -5,33 +5,85 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.storage.commitlog.log.IndexKeys;
+import io.escrowmq.storage.commitlog.log.RecordReader;
+import io.escrowmq.storage.commitlog.log.Series;
 import io.escrowmq.storage.commitlog.views.KeyIndex;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
 
 /** Look-ups by key. Every candidate is compared with the message itself. Thread-safe. */
-record CommitLogIndex(KeyIndex keys, MessageLog log) implements MessageIndex {
+record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) implements MessageIndex {
+
   @Override
   public Answer find(Query query) {
-    List<Message> messages = new ArrayList<>();
-    List<Bytes> cursors = new ArrayList<>();
-    boolean[] more = {false};
+    long hash = IndexKeys.hash(query.topic(), query.field(), query.value());
+    NavigableMap<KeyIndex.Place, Message> found = search(query, hash, List::of);
+    OptionalLong series =
+        query.field() == Field.UNIQUE_ID
+            ? Series.hash(query.topic(), query.value())
+            : OptionalLong.empty();
+    series.ifPresent(it -> found.putAll(search(query, it, first -> inSeries(query, first))));
+    List<Message> page = found.values().stream().limit(query.limit()).toList();
+    Optional<Bytes> continuation =
+        found.size() > page.size()
+            ? Optional.of(KeyIndex.Place.of(page.getLast()).cursor(hash))
+            : Optional.empty();
+    return new Answer(page, continuation);
+  }
+
+  /**
+   * Finds more messages than a page takes, if there are so many.
+   *
+   * @param candidates the positions that a row with this position stands for
+   */
+  private NavigableMap<KeyIndex.Place, Message> search(
+      Query query, long hash, LongFunction<List<Long>> candidates) {
+    NavigableMap<KeyIndex.Place, Message> found = new TreeMap<>();
+    Optional<KeyIndex.Place> after = query.continuation().map(KeyIndex.Place::of);
     keys.find(
-        IndexKeys.hash(query.topic(), query.field(), query.value()),
+        hash,
         query.fromMs(),
         query.toMs(),
-        query.continuation(),
-        (position, cursor) -> {
-          Optional<Message> message = log.at(position).filter(query::matches);
-          if (message.isPresent() && messages.size() == query.limit()) {
-            more[0] = true;
-            return false;
+        after,
+        row -> {
+          for (long position : candidates.apply(row)) {
+            log.at(position)
+                .filter(query::matches)
+                .ifPresent(message -> found.put(KeyIndex.Place.of(message), message));
           }
-          message.ifPresent(messages::add);
-          message.ifPresent(found -> cursors.add(cursor));
-          return true;
+          after.ifPresent(last -> found.headMap(last, true).clear());
+          return found.size() <= query.limit();
         });
-    return new Answer(messages, more[0] ? Optional.of(cursors.getLast()) : Optional.empty());
+    return found;
+  }
+
+  /** Reads records, not queues: the first messages of a series may have left theirs. */
+  private List<Long> inSeries(Query query, long first) {
+    List<Long> positions = new ArrayList<>();
+    Optional<Message> next = appended(first);
+    long timeMs = next.map(Message::storeTimeMs).orElse(0L);
+    for (int i = 0; i < Series.MOST && next.isPresent(); i++) {
+      Message one = next.get();
+      if (query.matches(one)) {
+        positions.add(one.position());
+      }
+      next =
+          appended(Series.behind(one.position(), one))
+              .filter(it -> it.storeTimeMs() == timeMs)
+              .filter(it -> Series.haveOneStem(query.value(), it.uniqueKey().orElse("")));
+    }
+    return positions;
+  }
+
+  private Optional<Message> appended(long position) {
+    return records.at(position).orElse(null) instanceof RecordReader.Found.Appended(Message one)
+            && one.position() == position
+        ? Optional.of(one)
+        : Optional.empty();
   }
 }

@@ -122,7 +122,7 @@ final class Engine implements AutoCloseable {
         log,
         new CommitLogEscrow(views.holds(), records, admission),
         views.tables(),
-        new CommitLogIndex(views.keys(), log),
+        new CommitLogIndex(views.keys(), log, records),
         maintenance,
         snapshots);
   }

@@ -67,6 +67,7 @@ final class FrameDecoder {
             ops,
             decisions);
     int recordAt = FrameLayout.recordsAt(count);
+    Series series = new Series();
     for (int i = 0; i < count; i++) {
       long decision = view.getLong(at + FrameLayout.DECISIONS + i * FrameLayout.DECISION_BYTES);
       decisions.add(
@@ -76,7 +77,7 @@ final class FrameDecoder {
       if (recordLength < 0) {
         return Optional.empty();
       }
-      Op op = record(view, at, recordAt, recordLength);
+      Op op = record(view, at, recordAt, recordLength, series);
       if (!stampsMatch(view, at, op, frame, decisions.get(i))) {
         return Optional.empty();
       }
@@ -129,19 +130,14 @@ final class FrameDecoder {
             || view.getLong(message + MessageFormat.storeTimeAt(flags)) == frame.storeTimeMs());
   }
 
-  private static Op record(ByteBuffer view, int frameAt, int recordAt, int length) {
+  private static Op record(ByteBuffer view, int frameAt, int recordAt, int length, Series series) {
     int at = frameAt + recordAt;
     int fields = at + FrameLayout.RECORD_FIELDS;
     RecordType type = RecordType.ofCode(view.get(at + FrameLayout.RECORD_TYPE));
     int extra = view.getInt(at + FrameLayout.RECORD_EXTRA);
     Op.Body body = new Op.Body(type.fixedBytes(), length - type.fixedBytes());
     return switch (type) {
-      case APPEND, RESTORED -> {
-        Message message = message(view, at, body);
-        QueueId queue = message.queueId();
-        long timeMs = type == RecordType.APPEND ? Op.OF_FRAME : message.storeTimeMs();
-        yield new Op.Append(recordAt, queue, body, IndexKeys.of(queue.topic(), message), timeMs);
-      }
+      case APPEND, RESTORED -> append(type, recordAt, message(view, at, body), body, series);
       case HOLD, RESTORED_HOLD -> hold(view, type, recordAt, at, length);
       case RELEASE -> new Op.Release(recordAt, id(view, fields));
       case DISCARD -> new Op.Discard(recordAt, id(view, fields));
@@ -194,6 +190,16 @@ final class FrameDecoder {
             view.getLong(fields + 2 * Long.BYTES),
             view.getLong(fields + 3 * Long.BYTES),
             view.getLong(fields + 4 * Long.BYTES)));
+  }
+
+  private static Op append(
+      RecordType type, int recordAt, Message message, Op.Body body, Series series) {
+    QueueId queue = message.queueId();
+    return type == RecordType.APPEND
+        ? new Op.Append(
+            recordAt, queue, body, series.keysOf(recordAt, queue.topic(), message), Op.OF_FRAME)
+        : new Op.Append(
+            recordAt, queue, body, IndexKeys.of(queue.topic(), message), message.storeTimeMs());
   }
 
   private static Op hold(ByteBuffer view, RecordType type, int recordAt, int at, int length) {

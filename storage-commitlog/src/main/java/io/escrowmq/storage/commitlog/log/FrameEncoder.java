@@ -29,9 +29,10 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
   public List<Op> encode(FramePlan plan) {
     frame(plan.frameBytes(), plan.records());
     List<Op> ops = new ArrayList<>(plan.records());
+    Series series = new Series();
     for (int i = 0; i < plan.mutations().size(); i++) {
       if (plan.stored(i)) {
-        ops.add(encode(plan.mutations().get(i), plan.recordAt(i), plan.length(i)));
+        ops.add(encode(plan.mutations().get(i), plan.recordAt(i), plan.length(i), series));
       }
     }
     return ops;
@@ -96,12 +97,17 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     target.putShort(frameAt + FrameLayout.COUNT, (short) records);
   }
 
-  private Op encode(Mutation mutation, int recordAt, int length) {
+  private Op encode(Mutation mutation, int recordAt, int length, Series series) {
     int at = frameAt + recordAt;
     Op op =
         switch (mutation) {
           case Mutation.Append append ->
-              append(append.queue(), append.message(), Op.OF_FRAME, recordAt, length);
+              new Op.Append(
+                  recordAt,
+                  append.queue(),
+                  append(RecordType.APPEND, append.message(), at, length),
+                  series.keysOf(recordAt, append.queue().topic(), append.message()),
+                  Op.OF_FRAME);
           case Mutation.Hold hold ->
               hold(hold.entry(Op.OF_FRAME), hold.message(), recordAt, length);
           case Mutation.Release release -> {
@@ -136,14 +142,10 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     return op;
   }
 
-  private Op append(QueueId queue, Message message, long storeTimeMs, int recordAt, int length) {
-    RecordType type = storeTimeMs == Op.OF_FRAME ? RecordType.APPEND : RecordType.RESTORED;
-    int at = frameAt + recordAt;
-    int messageAt = type.fixedBytes();
+  private Op.Body append(RecordType type, Message message, int at, int length) {
     header(at, length, type, 0);
-    putMessage(at + messageAt, message);
-    Op.Body body = new Op.Body(messageAt, message.size());
-    return new Op.Append(recordAt, queue, body, IndexKeys.of(queue.topic(), message), storeTimeMs);
+    putMessage(at + type.fixedBytes(), message);
+    return new Op.Body(type.fixedBytes(), message.size());
   }
 
   private Op hold(HoldEntry entry, Message message, int recordAt, int length) {
@@ -206,7 +208,12 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
       }
       case Mutation.Restore.Visible visible -> {
         Message message = visible.message();
-        yield append(visible.queue(), message, message.storeTimeMs(), recordAt, length);
+        yield new Op.Append(
+            recordAt,
+            visible.queue(),
+            append(RecordType.RESTORED, message, at, length),
+            IndexKeys.of(visible.queue().topic(), message),
+            message.storeTimeMs());
       }
       case Mutation.Restore.Held held -> hold(held.entry(), held.message(), recordAt, length);
       case Mutation.Restore.Decided decided -> {

@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.MessageIndex.Field;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The 64-bit hashes a message is found by. Hits are verified against the message. Immutable. */
 public final class IndexKeys {
@@ -23,16 +24,23 @@ public final class IndexKeys {
   /** The hashes of the message's keys and unique id. */
   public static IndexKeys of(String topic, Message message) {
     String properties = message.propertiesText();
-    if (properties.isEmpty()) {
-      return NONE;
-    }
-    Optional<String> words = MessageProperties.find(properties, MessageProperties.KEYS);
     Optional<String> id = MessageProperties.find(properties, MessageProperties.UNIQUE_KEY);
-    if (words.isEmpty() && id.isEmpty()) {
-      return NONE;
+    return of(
+        topic,
+        properties,
+        id.isEmpty()
+            ? OptionalLong.empty()
+            : OptionalLong.of(hash(topic, Field.UNIQUE_ID, id.get())));
+  }
+
+  /** The hashes of the keys among the properties, and that one. */
+  static IndexKeys of(String topic, String properties, OptionalLong ofId) {
+    Optional<String> words = MessageProperties.find(properties, MessageProperties.KEYS);
+    if (words.isEmpty()) {
+      return ofId.isEmpty() ? NONE : new IndexKeys(new long[] {ofId.getAsLong()});
     }
     long prefix = mix(SEED, topic, 0, topic.length());
-    String text = words.orElse("");
+    String text = words.get();
     long[] hashes = new long[words(text) + 1];
     int count = 0;
     int from = 0;
@@ -43,8 +51,8 @@ public final class IndexKeys {
       }
       from = end + 1;
     }
-    if (id.isPresent()) {
-      hashes[count++] = hash(prefix, Field.UNIQUE_ID, id.get(), 0, id.get().length());
+    if (ofId.isPresent()) {
+      hashes[count++] = ofId.getAsLong();
     }
     return new IndexKeys(Arrays.copyOf(hashes, count));
   }

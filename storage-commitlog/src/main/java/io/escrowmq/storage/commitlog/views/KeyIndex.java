@@ -2,10 +2,12 @@ package io.escrowmq.storage.commitlog.views;
 
 import io.escrowmq.rocksdb.files.RowKeys;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -42,23 +44,52 @@ public final class KeyIndex {
     this.store = store;
   }
 
-  /** Sees a candidate, newest first; false ends the search. */
-  @FunctionalInterface
-  public interface Visitor {
-    boolean candidate(long position, Bytes cursor);
+  /** Where a message stands in a search, whose order this has: the newest first. */
+  public record Place(long timeMs, long position) implements Comparable<Place> {
+
+    public static Place of(Message message) {
+      return new Place(message.storeTimeMs(), message.position());
+    }
+
+    /**
+     * Reads what {@link #cursor} gave.
+     *
+     * @throws IllegalArgumentException if it is something else
+     */
+    public static Place of(Bytes cursor) {
+      if (cursor.size() != KEY_BYTES) {
+        throw new IllegalArgumentException("that is no continuation of a search in this store");
+      }
+      byte[] key = cursor.toArray();
+      return new Place(~number(key, TIME_AT), ~number(key, POSITION_AT));
+    }
+
+    public Bytes cursor(long hash) {
+      return Bytes.wrap(key(hash, timeMs, position));
+    }
+
+    @Override
+    public int compareTo(Place other) {
+      return timeMs != other.timeMs
+          ? Long.compare(other.timeMs, timeMs)
+          : Long.compare(other.position, position);
+    }
   }
 
-  /** Visits the candidates for a hash, newest first, after the last one of the page before. */
-  public void find(long hash, long fromMs, long toMs, Optional<Bytes> after, Visitor visitor) {
+  /**
+   * Visits the positions of the rows with a hash, newest first, until the visitor says false.
+   *
+   * @param after the last one of the page before
+   */
+  public void find(
+      long hash, long fromMs, long toMs, Optional<Place> after, LongPredicate visitor) {
     byte[] from =
         after
-            .map(Bytes::toArray)
-            .map(RowKeys::after)
+            .map(last -> RowKeys.after(key(hash, last.timeMs(), last.position())))
             .orElseGet(() -> key(dayOf(toMs), hash, toMs, Long.MAX_VALUE));
     YoungKeys fresh = new YoungKeys(young.both(), hash, fromMs, from);
     boolean[] more = {true};
-    Predicate<byte[]> visit =
-        key -> more[0] = visitor.candidate(~number(key, POSITION_AT), Bytes.wrap(key));
+    Predicate<byte[]> visit = key -> more[0] = visitor.test(~number(key, POSITION_AT));
     int oldest = Math.max(dayOf(fromMs), firstDay());
     int day = Math.min(dayOf(from), lastDay());
     byte[] start = day == dayOf(from) ? from : firstOf(day, hash);

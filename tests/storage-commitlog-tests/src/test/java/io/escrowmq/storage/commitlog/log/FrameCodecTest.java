@@ -9,14 +9,19 @@ import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageIndex.Field;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What is encoded is what is decoded, and no flipped bit that matters goes unnoticed. */
@@ -175,6 +180,38 @@ class FrameCodecTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> plan(new Mutation.Delete("t", Bytes.wrap(new byte[1025]))))
         .isInstanceOf(StorageException.TooLarge.class);
+  }
+
+  @Test
+  void aSeriesHasARowForItsFirstMessageAndOneForEvery256Others() {
+    QueueId queue = new QueueId("t", 0);
+    IntFunction<String> id = number -> "0".repeat(31) + number % 10;
+    Mutation[] batch =
+        IntStream.range(0, 300)
+            .mapToObj(
+                i -> new Mutation.Append(queue, SampleMessages.indexed(queue, "", "", id.apply(i))))
+            .toArray(Mutation[]::new);
+    FramePlan plan = plan(batch);
+    ByteBuffer frame = ByteBuffer.allocate(plan.frameBytes());
+    List<Op> written = new FrameEncoder(frame.duplicate(), 0).encode(plan);
+    seal(frame, written);
+
+    long stem = IndexKeys.hash("t", Field.UNIQUE_ID, "0".repeat(30));
+    Map<Integer, Long> rows =
+        Map.of(0, IndexKeys.hash("t", Field.UNIQUE_ID, id.apply(0)), 1, stem, 257, stem);
+    assertThat(rows(written)).isEqualTo(rows);
+    assertThat(rows(FrameDecoder.decode(frame, 0, frame.capacity()).orElseThrow().ops()))
+        .isEqualTo(rows);
+  }
+
+  private static Map<Integer, Long> rows(List<Op> ops) {
+    Map<Integer, Long> rows = new HashMap<>();
+    for (int i = 0; i < ops.size(); i++) {
+      if (ops.get(i) instanceof Op.Append append && append.keys().size() > 0) {
+        rows.put(i, append.keys().hash(0));
+      }
+    }
+    return rows;
   }
 
   private static FramePlan plan(Mutation... mutations) {

@@ -204,28 +204,16 @@ class YoungViewsTest {
                 Comparator.comparingLong(Key::timeMs).thenComparingLong(Key::position).reversed())
             .toList();
     List<Long> found = new ArrayList<>();
-    Optional<Bytes> cursor = Optional.empty();
     int before = -1;
     while (found.size() != before) {
       before = found.size();
-      Bytes[] last = {null};
+      Optional<KeyIndex.Place> after =
+          expected.stream()
+              .filter(key -> !found.isEmpty() && key.position() == found.getLast())
+              .map(key -> new KeyIndex.Place(key.timeMs(), key.position()))
+              .findFirst();
       int end = before + limit;
-      views
-          .keys()
-          .find(
-              hash,
-              fromMs,
-              toMs,
-              cursor,
-              (at, next) -> {
-                found.add(at);
-                last[0] = next;
-                return found.size() < end;
-              });
-      cursor = Optional.ofNullable(last[0]).or(Optional::empty);
-      if (cursor.isEmpty()) {
-        break;
-      }
+      views.keys().find(hash, fromMs, toMs, after, at -> found.add(at) && found.size() < end);
     }
     assertThat(found).isEqualTo(expected.stream().map(Key::position).toList());
   }

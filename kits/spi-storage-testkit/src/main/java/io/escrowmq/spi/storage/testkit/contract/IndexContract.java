@@ -17,6 +17,7 @@ import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -181,6 +182,75 @@ public abstract class IndexContract extends StorageContract {
     apply(batch.toArray(Mutation[]::new));
     assertThat(byKey("orders", "k7")).containsExactlyInAnyOrder("m7", "m507", "m1007", "m1507");
     assertThat(find("orders", Field.UNIQUE_ID, "u1234")).containsExactly("m1234");
+  }
+
+  /** Those of a batch count up, and an engine may keep less than a row for each. */
+  @Test
+  void everyIdOfABatchFindsItsMessageAlsoAfterARestart() {
+    List<Mutation> batch = new ArrayList<>();
+    for (int i = 0; i < 600; i++) {
+      QueueId queue = i == 300 || i == 301 ? OTHER_TOPIC : i % 2 == 0 ? ORDERS : ORDERS_1;
+      batch.add(counted(queue, "m" + i, i == 9 ? "key" : "", i));
+      if (i == 100) {
+        batch.add(new Mutation.Put("t", Bytes.utf8("between"), Bytes.utf8("them")));
+      }
+    }
+    apply(batch.toArray(Mutation[]::new));
+    apply(counted(ORDERS, "alone", "", 600), new Mutation.Trim(ORDERS_1, 1));
+
+    assertCounted();
+    if (engine().persistent()) {
+      fixture().reopen();
+      assertCounted();
+    }
+  }
+
+  private void assertCounted() {
+    for (int i : new int[] {0, 2, 3, 100, 101, 102, 103, 255, 256, 257, 299, 302, 303, 511, 599}) {
+      assertThat(find("orders", Field.UNIQUE_ID, counted(i))).containsExactly("m" + i);
+    }
+    assertThat(find("orders", Field.UNIQUE_ID, counted(1))).as("trimmed").isEmpty();
+    assertThat(find("orders", Field.UNIQUE_ID, counted(301))).isEmpty();
+    assertThat(find("orders-2", Field.UNIQUE_ID, counted(301))).containsExactly("m301");
+    assertThat(find("orders", Field.UNIQUE_ID, counted(600))).containsExactly("alone");
+    assertThat(find("orders", Field.UNIQUE_ID, counted(601))).isEmpty();
+    assertThat(find("orders", Field.UNIQUE_ID, counted(2).substring(0, 30))).isEmpty();
+    assertThat(byKey("orders", "key")).containsExactly("m9");
+  }
+
+  @Test
+  void anIdThatIsRepeatedInAndBesideBatchesIsFoundInPagesEachTimeOnce() {
+    List<String> sent = new ArrayList<>();
+    for (int size : new int[] {1, 3, 600, 1, 2}) {
+      List<Mutation> batch = new ArrayList<>();
+      for (int i = 0; i < size; i++) {
+        sent.add("m" + sent.size());
+        batch.add(counted(ORDERS, sent.getLast(), "", 7));
+      }
+      apply(batch.toArray(Mutation[]::new));
+      time().advanceMs(size % 2);
+    }
+    List<String> found = new ArrayList<>();
+    Optional<Bytes> after = Optional.empty();
+    do {
+      int limit = found.size() < 6 || found.size() > 600 ? 1 : 199;
+      Query query =
+          new Query("orders", Field.UNIQUE_ID, counted(7), 0, Long.MAX_VALUE, limit, after);
+      Answer answer = storage().index().find(query);
+      assertThat(answer.messages()).hasSizeLessThanOrEqualTo(limit);
+      found.addAll(texts(answer.messages()));
+      after = answer.continuation();
+    } while (after.isPresent());
+    assertThat(found.stream().sorted()).isEqualTo(sent.stream().sorted().toList());
+    assertThat(found.getLast()).isEqualTo("m0");
+  }
+
+  private static String counted(int number) {
+    return String.format(Locale.ROOT, "%032X", number);
+  }
+
+  private static Mutation counted(QueueId queue, String text, String keys, int number) {
+    return new Mutation.Append(queue, SampleMessages.indexed(queue, text, keys, counted(number)));
   }
 
   private Outcome append(Message message) {
