@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.PullRequest;
+import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
@@ -35,6 +38,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -347,6 +351,48 @@ final class StreamsTest {
   }
 
   @Test
+  void nobodyConsumesAnInputUnderTheApplicationsGroup() {
+    fixture.send("in", "event");
+    PullRequest pull = BrokerFixture.pull(connection, new QueueId("in", 0), 0, 0, "*", "app");
+    refused("reads topic in itself", () -> BrokerFixture.get(fixture.pull(pull)));
+    refused("reads topic in itself", () -> new PopFixture(fixture, "app", "in").pop(1, 10_000));
+
+    fixture.send("in", "another");
+    BrokerFixture.get(
+        fixture.storage.write(WriteBatch.of(new Mutation.Trim(new QueueId("in", 0), 1))));
+    fixture.broker.groups().heartbeat(connection, BrokerFixture.consumer("c", "app", "in", "*"));
+    assertThat(fixture.broker.offsets().committed("app", new QueueId("in", 0), false)).isEmpty();
+  }
+
+  @Test
+  void aBacklogIsReadWholeAndWithinItsLimits() {
+    IntStream.range(0, 2_500).forEach(it -> fixture.send("in", "%04d".formatted(it)));
+    int size = fixture.messages("in", 0).getFirst().size();
+
+    assertThat(bodies(7, 2_100, 1 << 20)).isEqualTo(numbers(7, 2_107));
+    assertThat(bodies(400, 5_000, 1 << 20)).isEqualTo(numbers(400, 2_500));
+    assertThat(bodies(0, 5_000, 1_500 * size + 1)).isEqualTo(numbers(0, 1_500));
+  }
+
+  private static List<String> numbers(int from, int to) {
+    return IntStream.range(from, to).mapToObj("%04d"::formatted).toList();
+  }
+
+  private List<String> bodies(long from, int mostEvents, int mostBytes) {
+    ReadEvents.Cursor cursor =
+        new ReadEvents.Cursor("in", false, 0, from, 0, mostEvents, mostBytes);
+    PackedEvents events =
+        streams()
+            .events(new ReadEvents("app", ID, 0, 0, false, List.of(cursor)))
+            .pages()
+            .getFirst()
+            .events();
+    return IntStream.range(0, events.count())
+        .mapToObj(it -> new String(events.get(it).body(), UTF_8))
+        .toList();
+  }
+
+  @Test
   void aResetWaitsForInstancesToStopAndForgetsStateAndPositionsTogether() {
     Commit.Output handedOver = new Commit.Output("by-key", true, 1, "", 0, new byte[1]);
     TaskRow row = taken("app", PARTITION);
@@ -432,6 +478,10 @@ final class StreamsTest {
     long position = fixture.messages("app:by-key:" + ID, 1).getFirst().position();
 
     assertThat(fixture.broker.offsets().at(position)).isEmpty();
+    SendBackRequest back = new SendBackRequest("g", position, "", -1, OptionalInt.empty());
+    assertThat(
+            BrokerFixture.codeOf(() -> BrokerFixture.get(fixture.broker.sending().sendBack(back))))
+        .isEqualTo(ErrorCode.MESSAGE_NOT_FOUND);
   }
 
   @Test

@@ -45,6 +45,20 @@ public final class StoredProperties {
     return result.append(common).toString();
   }
 
+  /**
+   * The same for a message that the server makes itself.
+   *
+   * @param own whole properties, none of which the server adds
+   */
+  public String ofOwn(String own, String uniqueKey) {
+    return own
+        + MessageProperties.UNIQUE_KEY
+        + MessageProperties.NAME_END
+        + uniqueKey
+        + VALUE_END
+        + common;
+  }
+
   private static String without(String text, String name, @Nullable String value) {
     return value == null ? text : MessageProperties.remove(text, name);
   }

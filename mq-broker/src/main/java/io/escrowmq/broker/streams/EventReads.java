@@ -35,6 +35,9 @@ record EventReads(StreamEngine.World world, Applications applications, Arrivals 
   /** Of a usual event in an answer, besides its body. */
   private static final int EVENT_BYTES = 32;
 
+  /** So many messages are still in the processor's cache when they are packed. */
+  private static final int READ_AT_ONCE = 1_024;
+
   private static final int MOST_CURSORS = StreamLimits.SOURCE_TASKS + Plan.MOST * Layout.PARTITIONS;
 
   ReadEvents.Answer read(KnownApplication application, ReadEvents request) {
@@ -145,37 +148,43 @@ record EventReads(StreamEngine.World world, Applications applications, Arrivals 
 
   private PackedEvents read(
       KnownApplication application, ReadEvents.Cursor cursor, QueueId queue, ReadLimits limits) {
-    boolean retries = MessageOrigin.isRetry(queue.topic());
-    try (MessageBatch batch = world.side().log().read(queue, cursor.from(), limits)) {
-      List<Message> messages = batch.messages();
-      int bodyBytes = 0;
-      int storedBytes = 0;
-      for (Message message : messages) {
-        bodyBytes += message.bodyLength();
-        storedBytes += message.size();
+    List<PackedEvents> parts = new ArrayList<>();
+    int count = 0;
+    int storedBytes = 0;
+    boolean more = true;
+    while (more && count < limits.maxMessages() && storedBytes < limits.maxBytes()) {
+      ReadLimits some =
+          new ReadLimits(
+              Math.min(READ_AT_ONCE, limits.maxMessages() - count),
+              limits.maxBytes() - storedBytes);
+      try (MessageBatch batch = world.side().log().read(queue, cursor.from() + count, some)) {
+        parts.add(
+            pack(batch.messages(), cursor.handedOver(), MessageOrigin.isRetry(queue.topic())));
+        count += batch.messages().size();
+        storedBytes += batch.messages().stream().mapToInt(Message::size).sum();
+        more = batch.messages().size() == some.maxMessages();
       }
-      PackedEvents.Packer packer =
-          new PackedEvents.Packer(messages.size(), bodyBytes + EVENT_BYTES * messages.size());
-      for (Message message : messages) {
-        byte[] body = new byte[message.bodyLength()];
-        message.body().get(body);
-        String key =
-            cursor.handedOver() ? "" : message.property(PropertyNames.ORDERING_KEY).orElse("");
-        String route = retries ? Letters.routeOf(message) : "";
-        packer.add(
-            new ReadEvents.Event(
-                message.bornTimeMs(),
-                message.storeTimeMs(),
-                message.systemFlag(),
-                key,
-                route,
-                body));
-      }
-      if (!cursor.handedOver()) {
-        world.side().handedOut(application.name(), queue.topic(), messages.size(), storedBytes);
-      }
-      return packer.pack();
     }
+    if (!cursor.handedOver()) {
+      world.side().handedOut(application.name(), queue.topic(), count, storedBytes);
+    }
+    return PackedEvents.join(parts);
+  }
+
+  private static PackedEvents pack(List<Message> messages, boolean handedOver, boolean retries) {
+    int bodyBytes = messages.stream().mapToInt(Message::bodyLength).sum();
+    PackedEvents.Packer packer =
+        new PackedEvents.Packer(messages.size(), bodyBytes + EVENT_BYTES * messages.size());
+    for (Message message : messages) {
+      byte[] body = new byte[message.bodyLength()];
+      message.body().get(body);
+      String key = handedOver ? "" : message.property(PropertyNames.ORDERING_KEY).orElse("");
+      String route = retries ? Letters.routeOf(message) : "";
+      packer.add(
+          new ReadEvents.Event(
+              message.bornTimeMs(), message.storeTimeMs(), message.systemFlag(), key, route, body));
+    }
+    return packer.pack();
   }
 
   private List<ReadEvents.Standing> standings(KnownApplication application, long nowMs) {

@@ -69,7 +69,7 @@ final class Results {
     Mutation.Append append =
         append(
             new QueueId(output.name(), Math.abs(output.queue() % target.topic.writeQueues())),
-            properties.of(own, PLAIN, world.ids().uniqueKey()));
+            properties.ofOwn(own, world.ids().uniqueKey()));
     target.messages++;
     target.bytes += append.message().size();
     return append;

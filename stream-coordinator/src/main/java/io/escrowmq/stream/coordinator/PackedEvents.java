@@ -48,6 +48,25 @@ public final class PackedEvents {
     return packer.pack();
   }
 
+  /** The events of all, one after the other. */
+  public static PackedEvents join(List<PackedEvents> parts) {
+    if (parts.size() == 1) {
+      return parts.get(0);
+    }
+    byte[] bytes = new byte[parts.stream().mapToInt(it -> it.bytes.length).sum()];
+    int[] ends = new int[parts.stream().mapToInt(PackedEvents::count).sum()];
+    int at = 0;
+    int count = 0;
+    for (PackedEvents part : parts) {
+      System.arraycopy(part.bytes, 0, bytes, at, part.bytes.length);
+      for (int end : part.ends) {
+        ends[count++] = at + end;
+      }
+      at += part.bytes.length;
+    }
+    return new PackedEvents(bytes, ends);
+  }
+
   public int count() {
     return ends.length;
   }
