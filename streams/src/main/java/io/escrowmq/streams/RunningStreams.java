@@ -75,7 +75,9 @@ final class RunningStreams implements Streams {
       }
       complain(e);
     }
-    run("brokers", this::search);
+    MissingInputs inputs =
+        new MissingInputs(program.sources().keySet(), topic -> !wire.brokers(topic).isEmpty());
+    run("brokers", () -> search(inputs));
     run("leases", () -> renew(settings.lease().toMillis() / 3));
   }
 
@@ -124,14 +126,24 @@ final class RunningStreams implements Streams {
     trouble = Instance.describe(failure);
   }
 
-  private void search() throws InterruptedException {
+  private void search(MissingInputs inputs) throws InterruptedException {
     while (!closing.await(trouble.isEmpty() ? NEW_BROKERS_MS : SEARCH_MS, TimeUnit.MILLISECONDS)) {
       try {
         meet();
+        inputs.look().forEach(this::lacks);
       } catch (RuntimeException e) {
         complain(e);
       }
     }
+  }
+
+  private void lacks(String topic) {
+    log.warn(
+        "{} reads topic {}, which does not exist, and waits for it. Check its name, or create it:"
+            + " ./mq topic create {}",
+        graph.application(),
+        topic,
+        topic);
   }
 
   private void renew(long everyMs) throws InterruptedException {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -136,5 +137,20 @@ final class TopologyTest {
     assertThat(Format.longs().decode("\uFEFF-12\r\n".getBytes(UTF_8))).isEqualTo(-12);
     refused("no UTF-8", () -> TEXT.decode("Köln".getBytes(StandardCharsets.ISO_8859_1)));
     refused("perhaps UTF-16", () -> TEXT.decode("Bonn".getBytes(StandardCharsets.UTF_16)));
+  }
+
+  @Test
+  void aMissingInputIsToldOnceAndLookedForUntilItIsThere() {
+    List<String> existing = new ArrayList<>(List.of("orders"));
+    List<String> asked = new ArrayList<>();
+    MissingInputs inputs =
+        new MissingInputs(
+            List.of("orders", "custmers"), it -> asked.add(it) && existing.contains(it));
+
+    assertThat(inputs.look()).containsExactly("custmers");
+    existing.add("custmers");
+    assertThat(inputs.look()).isEmpty();
+    assertThat(inputs.look()).isEmpty();
+    assertThat(asked).containsExactly("orders", "custmers", "custmers");
   }
 }
