@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** Brokers in memory and instances on them, all driven by the test's thread. */
 final class Lab {
@@ -96,6 +97,14 @@ final class Lab {
       }
       assertThat(++steps).as("steps without an end").isLessThan(100_000);
     }
+  }
+
+  /** The same, while all that is on its way arrives and nothing more is disturbed. */
+  void settle(RoughRequests.Weather weather) {
+    weather.rough = false;
+    do {
+      settle();
+    } while (IntStream.iterate(0, it -> weather.pump(), it -> it + 1).count() > 0);
   }
 
   List<Commit.Output> results(String topic) {

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -139,10 +138,7 @@ final class RandomTopologyTest {
   }
 
   private static void finish(Lab lab, RoughRequests.Weather weather) {
-    weather.rough = false;
-    do {
-      lab.settle();
-    } while (IntStream.iterate(0, it -> weather.pump(), it -> it + 1).count() > 0);
+    lab.settle(weather);
     lab.nowMs += Duration.ofHours(1).toMillis();
     lab.settle();
   }

@@ -45,6 +45,13 @@ class RoughRequests implements StreamRequests {
       return rough && random.nextInt(100) < percent;
     }
 
+    /** A request that arrives when it is waited for, or pumped. */
+    <T> CompletionStage<T> later(Supplier<CompletionStage<T>> call) {
+      Later<T> later = new Later<>(call);
+      onTheirWay.add(later::arrive);
+      return later;
+    }
+
     /** Lets one thing arrive, in any order; false if there is none. */
     boolean pump() {
       if (onTheirWay.isEmpty()) {
@@ -102,9 +109,7 @@ class RoughRequests implements StreamRequests {
     }
     // Either the request is slow, or its answer.
     CompletionStage<T> early = weather.chance(50) ? call.get() : null;
-    Later<T> later = new Later<>(early == null ? call : () -> early);
-    weather.onTheirWay.add(later::arrive);
-    return later;
+    return weather.later(early == null ? call : () -> early);
   }
 
   @Override

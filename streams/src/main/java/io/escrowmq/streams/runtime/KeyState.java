@@ -2,6 +2,7 @@ package io.escrowmq.streams.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,10 @@ public final class KeyState {
   private byte @Nullable [] only;
   private int sizeBytes;
 
+  /** Keeps the compiler from leaving out reads whose only purpose is the cache. */
+  @SuppressWarnings("UnusedVariable")
+  private int looked;
+
   KeyState(Store store, Key key) {
     this.key = key;
     this.slots = store.hasSlots() ? new TreeMap<>() : null;
@@ -62,6 +67,22 @@ public final class KeyState {
   public @Nullable Slot first(int group) {
     Slot next = requireNonNull(slots).ceilingKey(Slot.before(group, Long.MIN_VALUE));
     return next != null && next.group() == group ? next : null;
+  }
+
+  /** Reads what the next event will, so that it is in the processor's cache. */
+  void lookAtValue() {
+    Map.Entry<Slot, byte[]> last = slots == null ? null : slots.lastEntry();
+    if (last != null) {
+      looked =
+          last.getKey().group() + last.getValue().length + requireNonNull(slots).firstKey().group();
+    } else if (only != null) {
+      looked = only.length;
+    }
+  }
+
+  /** The same for what the cycle knows of the key. */
+  void lookAtChanges() {
+    looked += changed == null ? 0 : changed.look();
   }
 
   /** What it takes of the heap. */

@@ -11,7 +11,6 @@ import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tasks that an instance has on one broker. It works on the next cycle while the last one is
+ * The tasks that an instance has on one broker. It works on the next cycle while earlier ones are
  * being committed. Whenever a commit does not plainly succeed, it forgets all and takes its tasks
  * anew: the broker knows how they stand. For one thread.
  */
@@ -47,7 +46,7 @@ final class Lane {
   /** That of the lane's own broker first. */
   private final Map<String, Feed> feeds = new LinkedHashMap<>();
 
-  private final Sent sent = new Sent();
+  private final CommitLine commits;
 
   /** The broker's revision for which the tasks are right; empty if they have to be taken. */
   private OptionalLong revision = OptionalLong.empty();
@@ -108,19 +107,10 @@ final class Lane {
     }
   }
 
-  /** The commit that is on its way, and the last one that arrived. */
-  private static final class Sent {
-    private @Nullable CompletableFuture<Commit.Verdict> verdict;
-    private List<Commit.Task> tasks = List.of();
-    private long cycle;
-    private long atMs;
-    private long committedCycle;
-    private volatile long tookMs;
-  }
-
   Lane(World world) {
     this.world = world;
     this.cycles = new Cycles(world);
+    this.commits = new CommitLine(world, this::applied);
     feeds.put(world.home(), new Feed(world, world.home()));
   }
 
@@ -130,9 +120,7 @@ final class Lane {
 
   /** For any thread. */
   List<Instance.TaskStatus> status() {
-    return tasks.values().stream()
-        .map(it -> it.status(world.home(), Duration.ofMillis(sent.tookMs)))
-        .toList();
+    return tasks.values().stream().map(it -> it.status(world.home(), commits.took())).toList();
   }
 
   /** Why it does not get on; else empty. For any thread. */
@@ -174,19 +162,19 @@ final class Lane {
   }
 
   private boolean work() {
-    if (sent.verdict != null && sent.verdict.isDone()) {
-      settle();
+    if (!commits.takeAnswer()) {
+      fenced();
     }
     collect(false);
     if (revision.isEmpty()
         || revision.getAsLong() != home().revision()
         || feeds.size() < world.brokers().size()) {
-      settle();
+      settle(0);
       take();
     }
     ask();
     News news = home().newest();
-    if (news == null || (sent.verdict != null && !cycles.isFull())) {
+    if (news == null || (!commits.isEmpty() && !cycles.isFull())) {
       return false;
     }
     return cycle(news);
@@ -195,20 +183,19 @@ final class Lane {
   private boolean cycle(News news) {
     List<StorePart> lacking = cycles.lackingTimers();
     if (!lacking.isEmpty()) {
-      if (!settle()) {
+      if (!settle(0)) {
         return true;
       }
       cycles.memory().loadTimers(lacking);
     }
-    Optional<Commit> commit = cycles.next(news, this::refill, sent.committedCycle);
+    Optional<Commit> commit = cycles.next(news, this::refill, commits.committedCycle());
     ask();
-    if (commit.isPresent() || cycles.isHolding()) {
-      if (settle()) {
-        commit.ifPresent(this::send);
-      }
-    }
-    if (sent.verdict == null) {
-      sent.committedCycle = cycles.number();
+    commit.ifPresent(it -> commits.add(it, cycles.number()));
+    // Sources that are held wait for what earlier cycles have sent.
+    int ofThisCycle = commit.isPresent() ? 1 : 0;
+    settle(cycles.isHolding() ? ofThisCycle : CommitLine.MOST);
+    if (commits.isEmpty()) {
+      commits.clear(cycles.number());
     }
     return commit.isPresent();
   }
@@ -219,6 +206,7 @@ final class Lane {
 
   /** Between two rounds of a cycle, which merges the more the longer it goes on. */
   private News refill() {
+    commits.takeGoodAnswer();
     collect(!cycles.isFull());
     ask();
     return requireNonNull(home().newest());
@@ -235,32 +223,21 @@ final class Lane {
   }
 
   private void ask() {
-    feeds.values().forEach(feed -> feed.ask(Math.max(0, idleSteps - 2), sent.committedCycle));
+    feeds.values().forEach(feed -> feed.ask(Math.max(0, idleSteps - 2), commits.committedCycle()));
   }
 
-  private void send(Commit commit) {
-    sent.tasks = commit.tasks();
-    sent.cycle = cycles.number();
-    sent.atMs = world.steadyMs().getAsLong();
-    sent.verdict = world.waking(world.broker(world.home()).commit(commit));
-  }
-
-  /** Waits for the commit that is on its way; false if all was forgotten. */
-  private boolean settle() {
-    CompletableFuture<Commit.Verdict> verdict = sent.verdict;
-    if (verdict == null) {
-      return true;
-    }
-    sent.verdict = null;
-    if (Answers.await(verdict) == Commit.Verdict.FENCED) {
+  /** Waits until at most so many commits are unconfirmed; false if all was forgotten. */
+  private boolean settle(int left) {
+    boolean kept = commits.awaitAllBut(left);
+    if (!kept) {
       fenced();
-      return false;
     }
-    sent.committedCycle = sent.cycle;
-    sent.tookMs = world.steadyMs().getAsLong() - sent.atMs;
-    sent.tasks.forEach(it -> requireNonNull(tasks.get(it.row().name())).committed(it.row()));
+    return kept;
+  }
+
+  private void applied(Commit commit) {
+    commit.tasks().forEach(it -> requireNonNull(tasks.get(it.row().name())).committed(it.row()));
     recovered();
-    return true;
   }
 
   private void take() {
@@ -322,8 +299,7 @@ final class Lane {
   }
 
   private void forget() {
-    sent.verdict = null;
-    sent.committedCycle = cycles.number();
+    commits.clear(cycles.number());
     tasks.clear();
     revision = OptionalLong.empty();
     serve();
@@ -352,7 +328,7 @@ final class Lane {
   /** Waits for its last commit, and gives the tasks back. */
   void leave() {
     try {
-      settle();
+      settle(0);
     } finally {
       tasks.clear();
       Answers.await(world.take(Take.Wish.LEAVE, List.of()));

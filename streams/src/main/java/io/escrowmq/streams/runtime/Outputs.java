@@ -42,6 +42,11 @@ final class Outputs {
       this.body = body;
     }
 
+    /** See {@link KeyState#lookAtChanges}. */
+    int look() {
+      return body.length + (row != null && row.window() instanceof String ? 1 : 0);
+    }
+
     /** With room for the ordering key. */
     private int sizeBytes() {
       return StreamLimits.MESSAGE_BYTES

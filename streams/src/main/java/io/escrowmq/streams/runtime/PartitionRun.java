@@ -21,6 +21,9 @@ record PartitionRun(
     Memory memory,
     List<Task> partitions) {
 
+  /** So many events have their state in the cache together. */
+  private static final int LOOKED_AHEAD = 128;
+
   private record Arrived(Task task, @Nullable Input input, Handed event) {}
 
   void run(Program.HandOver step, Watermarks watermarks) {
@@ -41,8 +44,33 @@ record PartitionRun(
       events.forEach(it -> memory.want(it.task().part(store), it.event().key()));
     }
     memory.load(!cycle.single);
-    events.forEach(it -> take(step, it));
+    for (int from = 0; from < events.size(); from += LOOKED_AHEAD) {
+      List<Arrived> next = events.subList(from, Math.min(events.size(), from + LOOKED_AHEAD));
+      step.stores().forEach(store -> lookAhead(store, next));
+      next.forEach(it -> take(step, it));
+    }
     advance(step, watermarks);
+  }
+
+  /**
+   * Brings the state of the events into the processor's cache. Each event alone would wait for the
+   * memory ten times over; in these short loops the waits overlap.
+   */
+  private static void lookAhead(Store store, List<Arrived> events) {
+    @Nullable KeyState[] states = new KeyState[events.size()];
+    for (int i = 0; i < states.length; i++) {
+      states[i] = events.get(i).task().part(store).find(events.get(i).event().key());
+    }
+    for (KeyState state : states) {
+      if (state != null) {
+        state.lookAtValue();
+      }
+    }
+    for (KeyState state : states) {
+      if (state != null) {
+        state.lookAtChanges();
+      }
+    }
   }
 
   private void addQueued(Program.HandOver step, Input input, List<Arrived> events) {

@@ -47,6 +47,11 @@ final class StateChanges {
       this.state = state;
       this.dueMs = state.dueMs;
     }
+
+    /** See {@link KeyState#lookAtChanges}. */
+    int look() {
+      return (last == null ? 0 : last.group()) + (sent == null ? 0 : sent.look());
+    }
   }
 
   @SuppressWarnings("ArrayRecordComponent")
@@ -174,6 +179,9 @@ final class StateChanges {
         addTimer(key, key.state.dueMs, false, changes);
       }
     }
+    // Stores take rows faster in their own order.
+    all.values()
+        .forEach(it -> it.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key())));
     return all;
   }
 

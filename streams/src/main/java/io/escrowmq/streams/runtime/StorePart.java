@@ -45,6 +45,11 @@ final class StorePart {
     return !complete && !keys.containsKey(key);
   }
 
+  /** Null if it is not in memory. */
+  @Nullable KeyState find(Key key) {
+    return keys.get(key);
+  }
+
   KeyState state(Key key) {
     KeyState state = keys.get(key);
     if (state != null) {

@@ -1,0 +1,101 @@
+package io.escrowmq.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.streams.runtime.Instance;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** With a backlog, a lane makes further commits while one is on its way. */
+final class BacklogTest {
+
+  private static final Format<String> TEXT = Format.text();
+  private static final int EVENTS = 30_000;
+  private static final int KEYS = 500;
+
+  private final Topology topology = Topology.of("backlog");
+  private int parsed;
+
+  private Lab withBacklog() {
+    topology.stream("in", TEXT)
+        .filter(it -> ++parsed > 0)
+        .keyBy("by-key", it -> it, TEXT)
+        .count("counts")
+        .changes((key, count) -> key + " " + count, TEXT)
+        .to("out");
+    Lab lab = new Lab(1, "in");
+    for (int i = 0; i < EVENTS; i++) {
+      lab.broker(0).append("in", i, "", 0, TEXT.encode("k" + i % KEYS));
+    }
+    return lab;
+  }
+
+  private static void assertEachCountOnce(Lab lab) {
+    List<String> expected =
+        IntStream.range(0, EVENTS).mapToObj(i -> "k" + i % KEYS + " " + (1 + i / KEYS)).toList();
+    assertThat(lab.texts("out").stream().sorted().toList())
+        .isEqualTo(expected.stream().sorted().toList());
+  }
+
+  @Test
+  void aCommitIsSentOnlyWhenTheOneBeforeItIsApplied() {
+    Lab lab = withBacklog();
+    RoughRequests.Weather weather = RoughRequests.Weather.calm();
+    List<Integer> aheadOfTheBroker = new ArrayList<>();
+    lab.network =
+        broker ->
+            new RoughRequests(broker, weather) {
+              @Override
+              public CompletionStage<Commit.Verdict> commit(Commit request) {
+                return weather.later(() -> {
+                  aheadOfTheBroker.add(
+                      parsed - lab.results("out").size() - request.outputs().size());
+                  return broker.commit(request).thenApply(BacklogTest::applied);
+                });
+              }
+            };
+    lab.start(topology, OnPoison.STOP);
+    lab.settle(weather);
+
+    assertEachCountOnce(lab);
+    assertThat(parsed).as("no cycle was done twice").isEqualTo(EVENTS);
+    assertThat(aheadOfTheBroker).anyMatch(events -> events > 4_000);
+  }
+
+  private static Commit.Verdict applied(Commit.Verdict verdict) {
+    assertThat(verdict).isEqualTo(Commit.Verdict.APPLIED);
+    return verdict;
+  }
+
+  @Test
+  void commitsThatWaitAreForgottenWithTheOneThatFails() {
+    for (int seed = 0; seed < 4; seed++) {
+      Lab lab = new BacklogTest().disturbed(new Random(seed));
+      assertEachCountOnce(lab);
+    }
+  }
+
+  private Lab disturbed(Random random) {
+    Lab lab = withBacklog();
+    RoughRequests.Weather weather = new RoughRequests.Weather(random);
+    lab.network = broker -> new RoughRequests(broker, weather);
+    lab.memoryBytes = random.nextBoolean() ? 0 : 1 << 20;
+    Instance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
+    for (int step = 0; step < 60; step++) {
+      if (random.nextInt(8) == 0) {
+        lab.broker(0).refuseNextCommit();
+      }
+      lab.step(worker);
+      if (random.nextInt(3) == 0) {
+        weather.pump();
+      }
+    }
+    lab.settle(weather);
+    return lab;
+  }
+}
