@@ -65,19 +65,25 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   /** Reads records, not queues: the first messages of a series may have left theirs. */
   private List<Long> inSeries(Query query, long first) {
     List<Long> positions = new ArrayList<>();
-    Optional<Message> next = appended(first);
-    long timeMs = next.map(Message::storeTimeMs).orElse(0L);
-    for (int i = 0; i < Series.MOST && next.isPresent(); i++) {
-      Message one = next.get();
-      if (query.matches(one)) {
-        positions.add(one.position());
+    Optional<Message> leader = Optional.empty();
+    long position = first;
+    for (int i = 0; i < Series.MOST; i++) {
+      OptionalLong next = records.behindAppend(position);
+      // Empty if it is damaged, which must not hide those behind it.
+      Optional<Message> one = next.isPresent() ? appended(position) : Optional.empty();
+      leader = leader.isPresent() ? leader : one;
+      if (next.isEmpty() || (one.isPresent() && !belongs(one.get(), leader.orElseThrow(), query))) {
+        break;
       }
-      next =
-          appended(Series.behind(one.position(), one))
-              .filter(it -> it.storeTimeMs() == timeMs)
-              .filter(it -> Series.haveOneStem(query.value(), it.uniqueKey().orElse("")));
+      one.filter(query::matches).ifPresent(it -> positions.add(it.position()));
+      position = next.getAsLong();
     }
     return positions;
+  }
+
+  private static boolean belongs(Message message, Message leader, Query query) {
+    return message.storeTimeMs() == leader.storeTimeMs()
+        && Series.haveOneStem(query.value(), message.uniqueKey().orElse(""));
   }
 
   private Optional<Message> appended(long position) {

@@ -25,12 +25,13 @@ public final class IndexKeys {
   public static IndexKeys of(String topic, Message message) {
     String properties = message.propertiesText();
     Optional<String> id = MessageProperties.find(properties, MessageProperties.UNIQUE_KEY);
-    return of(
-        topic,
-        properties,
-        id.isEmpty()
-            ? OptionalLong.empty()
-            : OptionalLong.of(hash(topic, Field.UNIQUE_ID, id.get())));
+    return of(topic, properties, ofId(topic, id));
+  }
+
+  static OptionalLong ofId(String topic, Optional<String> id) {
+    return id.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(hash(topic, Field.UNIQUE_ID, id.get()));
   }
 
   /** The hashes of the keys among the properties, and that one. */

@@ -5,6 +5,8 @@ import io.escrowmq.spi.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * Reads single records and verifies them on every read. Thread-safe. May block for I/O; a page
@@ -65,12 +67,8 @@ public record RecordReader(Segments segments) {
 
   /** What lies at an address, if it is the address of a message. Any number is allowed. */
   public Optional<Found> at(long position) {
-    byte[] header = new byte[FrameLayout.RECORD_FIELDS];
-    if (position <= 0 || position % Long.BYTES != 0 || !read(position, header, header.length)) {
-      return Optional.empty();
-    }
-    int length = ByteBuffer.wrap(header).getInt(FrameLayout.RECORD_LENGTH);
-    if (length < FrameLayout.RECORD_FIELDS || length > FrameLayout.MAX_FRAME_BYTES) {
+    int length = announcedLength(position, type -> type.isAppend() || type == RecordType.RELEASE);
+    if (length < 0) {
       return Optional.empty();
     }
     byte[] record = new byte[length];
@@ -82,6 +80,28 @@ public record RecordReader(Segments segments) {
       return Optional.empty();
     }
     return found(view, length);
+  }
+
+  /** Where the next record begins, if the one at the address looks like an append. */
+  public OptionalLong behindAppend(long position) {
+    int length = announcedLength(position, type -> type == RecordType.APPEND);
+    return length < 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(position + FrameLayout.recordAligned(length));
+  }
+
+  /** What the header at an address says, unchecked; -1 unless it may be of a wanted record. */
+  private int announcedLength(long position, Predicate<RecordType> wanted) {
+    byte[] header = new byte[FrameLayout.RECORD_FIELDS];
+    if (position <= 0 || position % Long.BYTES != 0 || !read(position, header, header.length)) {
+      return -1;
+    }
+    int code = header[FrameLayout.RECORD_TYPE];
+    int length = ByteBuffer.wrap(header).getInt(FrameLayout.RECORD_LENGTH);
+    boolean possible = length >= FrameLayout.RECORD_FIELDS && length <= FrameLayout.MAX_FRAME_BYTES;
+    return possible && RecordType.isCode(code) && wanted.test(RecordType.ofCode(code))
+        ? length
+        : -1;
   }
 
   private static Optional<Found> found(ByteBuffer record, int length) {

@@ -3,6 +3,7 @@ package io.escrowmq.storage.commitlog.log;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex.Field;
 import io.escrowmq.spi.storage.MessageProperties;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -45,22 +46,19 @@ public final class Series {
         && id.regionMatches(0, other, 0, id.length() - COUNTING_CHARACTERS);
   }
 
-  /** Where the record after that of an appended message begins. */
-  public static long behind(long recordAt, Message appended) {
-    return recordAt + FrameLayout.recordAligned(RecordType.APPEND.fixedBytes() + appended.size());
-  }
-
   /** What the frame's next appended message is indexed by. */
   IndexKeys keysOf(int recordAt, String itsTopic, Message message) {
     String properties = message.propertiesText();
-    String itsId = MessageProperties.find(properties, MessageProperties.UNIQUE_KEY).orElse("");
+    Optional<String> given = MessageProperties.find(properties, MessageProperties.UNIQUE_KEY);
+    String itsId = given.orElse("");
     boolean follows = recordAt == nextRecordAt && haveOneStem(id, itsId) && topic.equals(itsTopic);
     topic = itsTopic;
     id = itsId;
-    nextRecordAt = (int) behind(recordAt, message);
+    nextRecordAt =
+        recordAt + FrameLayout.recordAligned(RecordType.APPEND.fixedBytes() + message.size());
     if (!follows) {
       followers = 0;
-      return IndexKeys.of(topic, message);
+      return IndexKeys.of(topic, properties, IndexKeys.ofId(topic, given));
     }
     boolean hasRow = followers++ % MOST == 0;
     return IndexKeys.of(topic, properties, hasRow ? hash(topic, id) : OptionalLong.empty());

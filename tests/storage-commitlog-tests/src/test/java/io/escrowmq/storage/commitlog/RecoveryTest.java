@@ -7,6 +7,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
+import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
@@ -20,12 +21,19 @@ import io.escrowmq.spi.storage.copy.StoreCopy;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.StorageFixture;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +68,48 @@ class RecoveryTest {
     fixture.close();
     delete(fixture.directory().resolve("views"));
     checkTheLittle(fixture.open());
+  }
+
+  @Test
+  void aDamagedMessageOfASeriesHidesNoOther() throws IOException {
+    fixture.open();
+    IntFunction<String> id = number -> "0".repeat(31) + number;
+    WriteBatch.Builder batch = WriteBatch.builder();
+    for (int i = 0; i < 5; i++) {
+      batch.add(
+          new Mutation.Append(QUEUE, SampleMessages.indexed(QUEUE, "m" + i, "", id.apply(i))));
+    }
+    long third =
+        fixture
+            .storage()
+            .write(batch.build())
+            .toCompletableFuture()
+            .join()
+            .outcomes()
+            .get(2)
+            .position();
+    Path segment = fixture.directory().resolve("log/00000000000000000000.seg");
+    try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+      file.write(ByteBuffer.wrap(new byte[] {1}), third + 32);
+    }
+
+    IntPredicate found =
+        number ->
+            !fixture
+                .storage()
+                .index()
+                .find(
+                    new MessageIndex.Query(
+                        "orders",
+                        MessageIndex.Field.UNIQUE_ID,
+                        id.apply(number),
+                        0,
+                        Long.MAX_VALUE,
+                        1,
+                        Optional.empty()))
+                .messages()
+                .isEmpty();
+    assertThat(IntStream.range(0, 5).filter(found)).containsExactly(0, 1, 3, 4);
   }
 
   /** Else a server that is killed again and again has ever more to replay. */
