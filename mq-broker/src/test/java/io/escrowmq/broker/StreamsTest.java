@@ -372,6 +372,8 @@ final class StreamsTest {
     assertThat(bodies(7, 2_100, 1 << 20)).isEqualTo(numbers(7, 2_107));
     assertThat(bodies(400, 5_000, 1 << 20)).isEqualTo(numbers(400, 2_500));
     assertThat(bodies(0, 5_000, 1_500 * size + 1)).isEqualTo(numbers(0, 1_500));
+    assertThat(bodies(0, 5_000, 1_024 * size + 1)).isEqualTo(numbers(0, 1_024));
+    assertThat(bodies(0, 5_000, 1)).isEqualTo(numbers(0, 1));
   }
 
   private static List<String> numbers(int from, int to) {

@@ -130,9 +130,13 @@ final class RunningStreams implements Streams {
     while (!closing.await(trouble.isEmpty() ? NEW_BROKERS_MS : SEARCH_MS, TimeUnit.MILLISECONDS)) {
       try {
         meet();
-        inputs.look().forEach(this::lacks);
       } catch (RuntimeException e) {
         complain(e);
+      }
+      try {
+        inputs.look().forEach(this::lacks);
+      } catch (ClientException e) {
+        log.debug("Whether its inputs exist, {} asks again later", graph.application(), e);
       }
     }
   }

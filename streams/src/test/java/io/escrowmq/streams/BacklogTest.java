@@ -35,10 +35,11 @@ final class BacklogTest {
     return lab;
   }
 
-  private static void assertEachCountOnce(Lab lab) {
+  private static void assertEachCountOnce(Lab lab, String run) {
     List<String> expected =
         IntStream.range(0, EVENTS).mapToObj(i -> "k" + i % KEYS + " " + (1 + i / KEYS)).toList();
     assertThat(lab.texts("out").stream().sorted().toList())
+        .as(run)
         .isEqualTo(expected.stream().sorted().toList());
   }
 
@@ -62,7 +63,7 @@ final class BacklogTest {
     lab.start(topology, OnPoison.STOP);
     lab.settle(weather);
 
-    assertEachCountOnce(lab);
+    assertEachCountOnce(lab, "calm");
     assertThat(parsed).as("no cycle was done twice").isEqualTo(EVENTS);
     assertThat(aheadOfTheBroker).anyMatch(events -> events > 4_000);
   }
@@ -75,16 +76,20 @@ final class BacklogTest {
   @Test
   void commitsThatWaitAreForgottenWithTheOneThatFails() {
     for (int seed = 0; seed < 4; seed++) {
-      Lab lab = new BacklogTest().disturbed(new Random(seed));
-      assertEachCountOnce(lab);
+      BacklogTest run = new BacklogTest();
+      assertEachCountOnce(
+          run.disturbed(new Random(seed), seed % 2 == 0 ? 0 : 1 << 20), "seed " + seed);
+      assertThat(run.parsed)
+          .as("events of forgotten cycles, seed %s", seed)
+          .isGreaterThan(EVENTS + 4_000);
     }
   }
 
-  private Lab disturbed(Random random) {
+  private Lab disturbed(Random random, long memoryBytes) {
     Lab lab = withBacklog();
     RoughRequests.Weather weather = new RoughRequests.Weather(random);
     lab.network = broker -> new RoughRequests(broker, weather);
-    lab.memoryBytes = random.nextBoolean() ? 0 : 1 << 20;
+    lab.memoryBytes = memoryBytes;
     Instance.Worker worker = lab.start(topology, OnPoison.STOP).workers().get(0);
     for (int step = 0; step < 60; step++) {
       if (random.nextInt(8) == 0) {

@@ -158,10 +158,14 @@ record EventReads(StreamEngine.World world, Applications applications, Arrivals 
               Math.min(READ_AT_ONCE, limits.maxMessages() - count),
               limits.maxBytes() - storedBytes);
       try (MessageBatch batch = world.side().log().read(queue, cursor.from() + count, some)) {
+        int bytes = batch.messages().stream().mapToInt(Message::size).sum();
+        if (count > 0 && bytes > some.maxBytes()) {
+          break; // every read gives its first message, however long that is
+        }
         parts.add(
             pack(batch.messages(), cursor.handedOver(), MessageOrigin.isRetry(queue.topic())));
         count += batch.messages().size();
-        storedBytes += batch.messages().stream().mapToInt(Message::size).sum();
+        storedBytes += bytes;
         more = batch.messages().size() == some.maxMessages();
       }
     }

@@ -58,6 +58,11 @@ final class CommitLine {
     }
   }
 
+  /** A cycle has ended, with or without a commit. */
+  void ended(long cycle) {
+    committedCycle = line.isEmpty() ? cycle : committedCycle;
+  }
+
   /** Forgets them all: nothing up to this cycle is sent any more. */
   void clear(long cycle) {
     line.clear();

@@ -106,7 +106,7 @@ public final class Instance {
           : lane.trouble();
     }
 
-    /** Waits for its last commit, and gives the tasks back. */
+    /** Waits for its commits, and gives the tasks back. */
     public void leave() {
       lane.leave();
     }

@@ -194,9 +194,7 @@ final class Lane {
     // Sources that are held wait for what earlier cycles have sent.
     int ofThisCycle = commit.isPresent() ? 1 : 0;
     settle(cycles.isHolding() ? ofThisCycle : CommitLine.MOST);
-    if (commits.isEmpty()) {
-      commits.clear(cycles.number());
-    }
+    commits.ended(cycles.number());
     return commit.isPresent();
   }
 
@@ -325,7 +323,7 @@ final class Lane {
     }
   }
 
-  /** Waits for its last commit, and gives the tasks back. */
+  /** Waits for its commits, and gives the tasks back. */
   void leave() {
     try {
       settle(0);

@@ -42,7 +42,9 @@ final class Outputs {
       this.body = body;
     }
 
-    /** See {@link KeyState#lookAtChanges}. */
+    /**
+     * See {@link KeyState#lookAtChanges}; asking for its type is the cheapest look at the window.
+     */
     int look() {
       return body.length + (row != null && row.window() instanceof String ? 1 : 0);
     }
