@@ -43,7 +43,7 @@ public final class Bench {
         all      engine, client and start
 
         --dir DIR            where files are written (default ./target/bench); measure the disk you will use
-        --seconds N          length of each measurement (default 8; growth: 1)
+        --seconds N          length of each measurement (default 8; growth: 1; streams: 16)
         --address HOST:PORT  client, delay: measure a server that is running already (any RocketMQ name server)
         --storage TYPE       engine, transactions, delay, light, growth: commitlog (default), rocksdb or jdbc
         --minutes N          soak: how long (default 30)

@@ -28,6 +28,7 @@ final class Measurements {
   private static final Duration AFTERMATH = Duration.ofMillis(200);
 
   private static final Duration LOOK = Duration.ofMillis(200);
+  private static final int MOST_LOOKS_FOR_CALM = 25;
   private static final String BACKLOG = "backlog";
 
   private final Contender side;
@@ -75,36 +76,80 @@ final class Measurements {
     this.log = log;
   }
 
-  /** Each pass over the backlog is a new application in the same JVM. */
-  List<Figure> backlog(Job.Shape shape) throws Exception {
+  /** Starts the application's JVM, and warms it up. */
+  Backlog backlog(Job.Shape shape) throws Exception {
     if (!hasBacklog) {
       fill(BACKLOG, sizes.payments(), sizes.events());
       hasBacklog = true;
     }
-    try (ApplicationProcess application = launch()) {
+    ApplicationProcess application = launch();
+    try {
       warmUp(application, shape);
-      Spent spent = Spent.NOTHING;
-      long events = 0;
-      long results = 0;
-      do {
-        Job job = job(BACKLOG, shape, Job.Part.BACKLOG);
-        Recount recount = recountOfBacklog(shape);
-        try (AutoCloseable _ = side.read(job, recount)) {
-          application.start(job);
-          application.awaitBegin();
-          Spent before = spent(application);
-          awaitAll(recount, application);
-          spent = spent.plus(before, spent(application));
-          finish(recount, application);
-        }
-        events += sizes.events();
-        results += recount.results();
-      } while (spent.time() < sizes.length().toNanos());
+      awaitCalm(application);
+    } catch (Exception e) {
+      try (application) {
+        throw e;
+      }
+    }
+    return new Backlog(application, shape);
+  }
+
+  /** Passes over the backlog, each of them a new application in the same JVM. */
+  final class Backlog implements AutoCloseable {
+    private final ApplicationProcess application;
+    private final Job.Shape shape;
+    private Spent spent = Spent.NOTHING;
+    private long events;
+    private long results;
+
+    private Backlog(ApplicationProcess application, Job.Shape shape) {
+      this.application = application;
+      this.shape = shape;
+    }
+
+    void pass() throws Exception {
+      Job job = job(BACKLOG, shape, Job.Part.BACKLOG);
+      Recount recount = recountOfBacklog(shape);
+      try (AutoCloseable _ = side.read(job, recount)) {
+        application.start(job);
+        application.awaitBegin();
+        Spent before = spent(application);
+        awaitAll(recount, application);
+        spent = spent.plus(before, spent(application));
+        finish(recount, application);
+      }
+      events += sizes.events();
+      results += recount.results();
+      awaitCalm(application);
+    }
+
+    boolean isLongEnough() {
+      return spent.time() >= sizes.length().toNanos();
+    }
+
+    List<Figure> figures() {
       List<Figure> figures = new ArrayList<>();
       figures.add(new Figure("events/s", events * 1e9 / spent.time()));
       figures.addAll(spent.perEvent(events));
       figures.add(new Figure("results/event", (double) results / events));
       return figures;
+    }
+
+    @Override
+    public void close() throws Exception {
+      application.close();
+    }
+  }
+
+  /** What a side still does in the background must not slow the other one down. */
+  private void awaitCalm(ApplicationProcess application) throws InterruptedException {
+    for (int look = 0; look < MOST_LOOKS_FOR_CALM; look++) {
+      Spent before = spent(application);
+      Thread.sleep(LOOK);
+      Spent since = Spent.NOTHING.plus(before, spent(application));
+      if (since.application() + since.server() < since.time() / 5) {
+        return;
+      }
     }
   }
 

@@ -25,7 +25,10 @@ import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Measures one side after the other, each with a server of its own, and prints both. */
+/**
+ * Measures the sides, each with a server of its own, and prints them beside each other. They take
+ * turns, because a machine that others share is faster in one minute than in the next.
+ */
 public final class StreamsBenchmark {
   private static final String LOGGING_PROPERTY = "logback.configurationFile";
   private static final String LOGGING =
@@ -45,6 +48,8 @@ public final class StreamsBenchmark {
   private final List<String> parts;
   private final List<String> topologies;
   private final Measurements.Sizes sizes;
+
+  private record Side(String name, Measurements measurements, Map<String, Double> figures) {}
 
   /**
    * Reads the options.
@@ -74,7 +79,7 @@ public final class StreamsBenchmark {
             atLeast(1, "state-keys", 1_000_000),
             atLeast(1, "rate", 1_000),
             Duration.ofSeconds(atLeast(0, "warm-seconds", 8)),
-            Duration.ofSeconds(atLeast(1, "seconds", 8)));
+            Duration.ofSeconds(atLeast(1, "seconds", 16)));
   }
 
   private List<String> chosen(String option, String... all) {
@@ -108,16 +113,13 @@ public final class StreamsBenchmark {
     }
     describe();
     for (String durability : durabilities) {
-      List<Map<String, Double>> figures = new ArrayList<>();
-      for (Contender.Provider provider : providers) {
-        setup.print("%n%s, %s%n", provider.name(), durability);
-        figures.add(measure(provider, durability.equals("durable")));
-      }
-      for (int peer = 1; peer < figures.size(); peer++) {
+      List<Side> measured = new ArrayList<>();
+      start(providers, durability, measured);
+      for (Side peer : measured.subList(1, measured.size())) {
         setup.print(
             "%n%-54s %12s %20s %7s%n",
-            durability, providers.getFirst().name(), providers.get(peer).name(), "ratio");
-        compare(figures.getFirst(), figures.get(peer));
+            durability, measured.getFirst().name(), peer.name(), "ratio");
+        compare(measured.getFirst().figures(), peer.figures());
       }
     }
   }
@@ -166,31 +168,66 @@ public final class StreamsBenchmark {
     return atLeast(1, "queues", 4);
   }
 
-  private Map<String, Double> measure(Contender.Provider provider, boolean synced)
+  /** Starts the next side's server, and measures when all are there. */
+  private void start(List<Contender.Provider> providers, String durability, List<Side> started)
       throws Exception {
+    if (started.size() == providers.size()) {
+      measure(started);
+      return;
+    }
+    Contender.Provider provider = providers.get(started.size());
+    setup.print("%n%s, %s%n", provider.name(), durability);
     Path folder = Files.createDirectories(setup.folder("streams"));
     List<String> flags = ServerFlags.broker();
     flags.add("-Djava.io.tmpdir=" + folder);
     flags.add("-D" + LOGGING_PROPERTY + "=" + System.getProperty(LOGGING_PROPERTY));
-    Conditions conditions = new Conditions(folder, synced, queues(), flags, setup.options());
-    Map<String, Double> all = new LinkedHashMap<>();
+    Conditions conditions =
+        new Conditions(folder, durability.equals("durable"), queues(), flags, setup.options());
     try (Contender side = provider.start(conditions)) {
       side.settings().forEach(line -> setup.print("  %s%n", line));
       Measurements measurements = new Measurements(side, sizes, folder.resolve("application.log"));
-      for (String topology : parts.contains("backlog") ? topologies : List.<String>of()) {
-        note("backlog, " + topology, measurements.backlog(shape(topology)), all);
-      }
-      for (String topology : parts.contains("latency") ? pacedTopologies() : List.<String>of()) {
-        note("latency, " + topology, measurements.latency(shape(topology)), all);
-      }
-      if (parts.contains("kill")) {
-        note("kill, count", measurements.kill(), all);
-      }
+      started.add(new Side(provider.name(), measurements, new LinkedHashMap<>()));
+      start(providers, durability, started);
     }
     if (!setup.option("keep", "no").equals("yes")) {
       Path _ = Stores.fresh(folder);
     }
-    return all;
+  }
+
+  private void measure(List<Side> all) throws Exception {
+    setup.print("%n");
+    for (String topology : parts.contains("backlog") ? topologies : List.<String>of()) {
+      backlog(all, topology, new ArrayList<>());
+    }
+    for (String topology : parts.contains("latency") ? pacedTopologies() : List.<String>of()) {
+      for (Side side : all) {
+        note(side, "latency, " + topology, side.measurements().latency(shape(topology)));
+      }
+    }
+    for (Side side : parts.contains("kill") ? all : List.<Side>of()) {
+      note(side, "kill, count", side.measurements().kill());
+    }
+  }
+
+  /** Warms the next side up. When all are warm, they make the same number of passes, in turns. */
+  private void backlog(List<Side> all, String topology, List<Measurements.Backlog> warm)
+      throws Exception {
+    if (warm.size() < all.size()) {
+      try (Measurements.Backlog next =
+          all.get(warm.size()).measurements().backlog(shape(topology))) {
+        warm.add(next);
+        backlog(all, topology, warm);
+      }
+      return;
+    }
+    while (!warm.stream().allMatch(Measurements.Backlog::isLongEnough)) {
+      for (Measurements.Backlog backlog : warm) {
+        backlog.pass();
+      }
+    }
+    for (int i = 0; i < all.size(); i++) {
+      note(all.get(i), "backlog, " + topology, warm.get(i).figures());
+    }
   }
 
   private List<String> pacedTopologies() {
@@ -201,11 +238,12 @@ public final class StreamsBenchmark {
     return Job.Shape.valueOf(topology.toUpperCase(Locale.ROOT));
   }
 
-  private void note(String title, List<Figure> figures, Map<String, Double> all) {
-    figures.forEach(figure -> all.put(title + ": " + figure.what(), figure.value()));
+  private void note(Side side, String title, List<Figure> figures) {
+    figures.forEach(figure -> side.figures().put(title + ": " + figure.what(), figure.value()));
     setup.print(
-        "%s: %s%n",
+        "%s, %s: %s%n",
         title,
+        side.name(),
         figures.stream()
             .map(figure -> figure.what() + " " + number(figure.value()))
             .collect(Collectors.joining("; ")));
