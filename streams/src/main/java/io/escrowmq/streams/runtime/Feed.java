@@ -15,7 +15,9 @@ final class Feed {
   /** An idle lane hears so late of time that has passed, and of members that are gone. */
   static final int LONGEST_WAIT_MS = 250;
 
-  private static final int WAIT_WHILE_FULL_MS = 10;
+  /** A backlog is asked for as soon as there is room, whatever request is on its way. */
+  private static final int WAIT_WHILE_FULL_MS = 50;
+
   private static final int PAUSE_MS = 200;
   private static final int ALL_BYTES = 24 << 20;
 
