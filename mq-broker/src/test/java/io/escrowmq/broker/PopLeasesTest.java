@@ -4,10 +4,26 @@ import static io.escrowmq.broker.PopFixture.bodies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.PopFixture.Got;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.Delivery.Outcome;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.PopAnswer;
+import io.escrowmq.spi.protocol.security.Acl;
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.security.PolicyEntry;
+import io.escrowmq.spi.protocol.security.ResourcePattern;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,5 +113,50 @@ final class PopLeasesTest {
     assertThat(member.deadLetters()).hasSize(1);
     fixture.pass(Duration.ofMillis(MINUTE));
     assertThat(bodies(member.pop(2, MINUTE))).containsExactly("b");
+  }
+
+  @Test
+  void whatAPopTakesForAUserWhoHasJustLostItsRightGoesBackAtOnce() {
+    User admin =
+        new User("admin", new Secret("secret-of-admin"), User.Type.SUPER, User.Status.ENABLED);
+    SecuritySettings users =
+        new SecuritySettings(true, Optional.of(admin), false, Duration.ofDays(30));
+    try (BrokerFixture secured = BrokerFixture.start(BrokerSettings.DEFAULT.withSecurity(users))) {
+      secured.topic("work", 1);
+      User ann =
+          new User("ann", new Secret("secret-of-ann"), User.Type.NORMAL, User.Status.ENABLED);
+      secured.broker.authority().users().create(ann);
+      secured.broker.authority().acls().put(mayConsume("Topic:work", "Group:shift"));
+      Caller caller =
+          Caller.of(
+              secured.broker.authority().principal("ann").orElseThrow(),
+              InetAddress.getLoopbackAddress(),
+              _ -> {});
+      PopFixture member = new PopFixture(secured, "shift", "work");
+      CompletionStage<PopAnswer> waiting =
+          secured.broker.as(caller).consuming().popping().pop(member.request(1, 60_000, 10_000));
+
+      secured.broker.authority().acls().put(mayConsume("Topic:work"));
+      secured.send("work", "for the others");
+
+      assertThat(BrokerFixture.codeOf(() -> BrokerFixture.get(waiting)))
+          .isEqualTo(ErrorCode.NO_PERMISSION);
+      assertThat(member.pop(1, 60_000))
+          .extracting(PopFixture.Got::body)
+          .containsExactly("for the others");
+    }
+  }
+
+  private static Acl mayConsume(String... resources) {
+    List<PolicyEntry> entries =
+        Stream.of(resources)
+            .map(it ->
+                new PolicyEntry(
+                    ResourcePattern.parse(it).orElseThrow(),
+                    Set.of(Action.SUB),
+                    List.of(),
+                    PolicyEntry.Decision.ALLOW))
+            .toList();
+    return new Acl("ann", entries, List.of());
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
+import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopLeases;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
@@ -22,9 +23,25 @@ record CheckedPopping(PopServices popping, Access access) implements PopServices
                     ? new FailedPops(popping, access).pop(request)
                     : popping.pop(request))
                 .thenApply(answer -> {
-                  Access.release(() -> require(request), answer::close);
+                  Access.release(() -> require(request), () -> giveBack(request, answer));
                   return answer;
                 }));
+  }
+
+  /** To the other members, at once. If that fails, they get them when the lease is over. */
+  private void giveBack(PopRequest request, PopAnswer refused) {
+    try (refused) {
+      PopLease lease = refused.lease();
+      List<Delivery> deliveries =
+          refused.messages().stream()
+              .map(it ->
+                  new Delivery(
+                      it.queueId(), it.queueOffset(), lease.popTimeMs(), lease.generation()))
+              .toList();
+      if (!deliveries.isEmpty()) {
+        var _ = popping.leases().hold(request.consumerGroup(), deliveries, 0);
+      }
+    }
   }
 
   @Override
