@@ -433,7 +433,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** After this time, the reason is all that the client gets. */
+  /** After this time, the reason is all that the client gets, unless it was refused before. */
   private void await(
       ChannelHandlerContext context, Incoming incoming, Duration time, Supplier<Exception> reason) {
     deadline =
@@ -442,7 +442,8 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
             .schedule(
                 () -> {
                   if (current == incoming) {
-                    answered(context, incoming, null, reason.get());
+                    Throwable earlier = incoming.refusal();
+                    answered(context, incoming, null, earlier != null ? earlier : reason.get());
                   }
                 },
                 time.toMillis(),

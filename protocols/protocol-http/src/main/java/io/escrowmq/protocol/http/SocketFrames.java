@@ -41,6 +41,9 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
   private final Queue<byte[]> said = new ArrayDeque<>();
   private boolean busy;
 
+  /** The end is on its way: later frames do not count. */
+  private boolean over;
+
   private SocketFrames(Outlet outlet, Outlet.Push push, Executor blocking) {
     this.outlet = outlet;
     this.push = push;
@@ -114,6 +117,9 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
+    if (over) {
+      return;
+    }
     switch (frame) {
       case TextWebSocketFrame text -> {
         said.add(ByteBufUtil.getBytes(text.content()));
@@ -126,10 +132,15 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
       case PongWebSocketFrame _ -> {
         // That is all that it says.
       }
-      case CloseWebSocketFrame _ -> outlet.end();
-      default ->
-          outlet.fail(
-              Problems.of(Refusal.invalid("A frame has bytes and no text", "Send JSON as text.")));
+      case CloseWebSocketFrame _ -> {
+        over = true;
+        outlet.end();
+      }
+      default -> {
+        over = true;
+        outlet.fail(
+            Problems.of(Refusal.invalid("A frame has bytes and no text", "Send JSON as text.")));
+      }
     }
   }
 

@@ -26,7 +26,7 @@ final class ConnectionTest {
   private static final int PATIENCE_MS = 30_000;
 
   private final HttpFixture fixture =
-      HttpFixture.with(Map.of("max-request-size", "100000", "request-timeout", "500"));
+      HttpFixture.with(Map.of("max-request-size", "100000", "request-timeout", "1500"));
   private final ApiClient client = fixture.client();
 
   @AfterAll
@@ -129,6 +129,7 @@ final class ConnectionTest {
     assertThat(say(head + "Content-Length: 9\r\n\r\nx"))
         .startsWith("HTTP/1.1 408")
         .contains("request-timeout");
+    assertThat(say(head + "Content-Length: 100001\r\n\r\nx")).startsWith("HTTP/1.1 413");
   }
 
   @Test

@@ -129,7 +129,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return !backlog.isEmpty();
   }
 
+  /** Nothing counts behind a message that has failed: the client sends that again, in its order. */
   private boolean hasRoomFor(Packet packet) {
+    if (connected != null && connected.publishing().hasFailed()) {
+      return false;
+    }
     boolean writes = packet instanceof Packet.Publish || packet instanceof Packet.Release;
     return outlet.takesAnswers()
         && (!writes || connected == null || connected.publishing().hasRoom());

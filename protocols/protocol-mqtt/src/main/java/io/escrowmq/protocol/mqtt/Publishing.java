@@ -39,6 +39,7 @@ final class Publishing {
   private final Deque<CompletableFuture<byte[]>> unanswered = new ArrayDeque<>(0);
   private final Map<Integer, String> aliases = new HashMap<>(0);
   private final AtomicBoolean scheduled = new AtomicBoolean();
+  private volatile boolean failed;
 
   Publishing(MqttNode node, Connection connection, Outlet outlet, Attachment session) {
     this.node = node;
@@ -47,13 +48,13 @@ final class Publishing {
     this.session = session;
   }
 
-  /**
-   * Not behind one that has failed: the client sends that again, and the order would be another.
-   */
   boolean hasRoom() {
-    return unanswered.size() < WINDOW
-        && !node.requests().isClosed()
-        && (unanswered.isEmpty() || !unanswered.getLast().isCompletedExceptionally());
+    return unanswered.size() < WINDOW && !node.requests().isClosed();
+  }
+
+  /** Then the connection ends as soon as those before it are answered. */
+  boolean hasFailed() {
+    return failed;
   }
 
   void publish(Packet.Publish packet) {
@@ -121,7 +122,10 @@ final class Publishing {
     unanswered.add(future);
     node.requests().began();
     var _ =
-        future.whenComplete((_, _) -> {
+        future.whenComplete((_, failure) -> {
+          if (failure != null) {
+            failed = true;
+          }
           if (!scheduled.getAndSet(true)) {
             connection.soon(this::answer);
           }

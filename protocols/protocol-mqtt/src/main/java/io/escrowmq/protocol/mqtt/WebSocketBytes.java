@@ -44,6 +44,7 @@ final class WebSocketBytes extends ChannelDuplexHandler {
   private final PageRules pages;
   private final MqttNode node;
   private boolean open;
+  private boolean over;
 
   WebSocketBytes(PageRules pages, MqttNode node) {
     this.pages = pages;
@@ -53,6 +54,9 @@ final class WebSocketBytes extends ChannelDuplexHandler {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     try {
+      if (over) {
+        return;
+      }
       switch (message) {
         case FullHttpRequest request -> open(context, request);
         case BinaryWebSocketFrame frame -> context.fireChannelRead(frame.content().retain());
@@ -60,10 +64,14 @@ final class WebSocketBytes extends ChannelDuplexHandler {
         case PingWebSocketFrame frame -> pong(context, frame);
         case PongWebSocketFrame _ -> {}
         case CloseWebSocketFrame _ -> {
+          over = true;
           sayGoodbye(context.channel());
           var _ = context.close();
         }
-        default -> throw new DecoderException("MQTT comes in binary frames of a WebSocket only");
+        default -> {
+          over = true;
+          throw new DecoderException("MQTT comes in binary frames of a WebSocket only");
+        }
       }
     } finally {
       ReferenceCountUtil.release(message);

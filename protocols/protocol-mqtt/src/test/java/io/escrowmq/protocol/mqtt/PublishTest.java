@@ -248,6 +248,15 @@ final class PublishTest extends WithServer {
   }
 
   @Test
+  void whatFollowsSuchAMessageAtOnceDoesNotCount() {
+    Device hasty = server.device();
+    byte[] ping = Wire.packet(0xC0);
+    byte[] disconnect = Wire.packet(0xE0);
+
+    assertEnds(hasty.send(hasty.message(0, 0, "EMQ_SAGA", "x"), ping, disconnect), 0x87);
+  }
+
+  @Test
   void whatMayPassIsNotAnswered() throws Exception {
     try (MqttFixture own = MqttFixture.plain()) {
       Device device = own.device();
