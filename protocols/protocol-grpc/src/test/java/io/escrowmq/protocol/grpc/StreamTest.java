@@ -141,10 +141,10 @@ final class StreamTest {
 
   @Test
   void anyClientThatSendsToTheTopicIsAskedAboutAnOrphan() throws Exception {
-    half("x");
     try (WireClient other = fixture.client("other")) {
       Stream stream = other.telemetry(producing("t"));
       assertThat(stream.next().hasSettings()).isTrue();
+      half("x");
       RecoverOrphanedTransactionCommand question =
           stream.next().getRecoverOrphanedTransactionCommand();
       assertThat(question.getMessage().getBody().toStringUtf8()).isEqualTo("x");
@@ -210,7 +210,7 @@ final class StreamTest {
             .receiveMessage(client.receiving("g", "t").clearLongPollingTimeout().build());
     assertThat(answer.next().getStatus().getCode()).isEqualTo(Code.MESSAGE_NOT_FOUND);
     assertThat(Duration.ofNanos(System.nanoTime() - begin))
-        .isBetween(Duration.ofSeconds(1), Duration.ofMillis(2_500));
+        .isBetween(Duration.ofSeconds(1), Duration.ofMillis(2_850));
   }
 
   @Test

@@ -14,7 +14,7 @@ final class UnsentAnswersTest {
 
   @Test
   void whoDoesNotReadIsClosedWhenAllAnswersTogetherTakeTooMuch() throws IOException {
-    Map<String, String> limits = Map.of("max-unsent-size", "1MB", "max-outbound-size", "4MB");
+    Map<String, String> limits = Map.of("max-unsent-size", "2MB", "max-outbound-size", "4MB");
     try (ServerFixture fixture = new ServerFixture(limits);
         WireClient deaf = fixture.client();
         WireClient reader = fixture.client()) {
