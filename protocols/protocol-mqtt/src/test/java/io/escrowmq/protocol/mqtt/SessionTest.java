@@ -224,6 +224,8 @@ final class SessionTest extends WithServer {
       own.trouble = new BrokerException(ErrorCode.STORE_UNAVAILABLE, "the store is away", "Wait.");
       device.send(Wire.packet(0x82, (short) 1, 0, "patient", 1));
       await().until(() -> own.desk().find("", "patient").orElseThrow().filters().size() == 1);
+      // This is answered in a later turn of the hub: the write has failed before a CONNECT comes.
+      assertThat(own.desk().find("", "patient")).isPresent();
 
       await().until(() -> own.greet(Greeting.of("").durable()).next().code() == 0x88);
       own.trouble = null;

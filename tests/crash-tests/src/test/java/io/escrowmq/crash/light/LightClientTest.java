@@ -91,14 +91,14 @@ final class LightClientTest extends LightContract {
     client.send(Outgoing.to(topic, "slow"));
     CountDownLatch mayEnd = new CountDownLatch(1);
     client.listen(
-        listening.lease(Duration.ofSeconds(2)),
+        listening.lease(Duration.ofSeconds(4)),
         message -> {
           inbox.add(message);
           mayEnd.await();
         });
     assertThat(next().attempt()).isOne();
 
-    assertThat(inbox.poll(3, TimeUnit.SECONDS)).as("a second delivery").isNull();
+    assertThat(inbox.poll(5, TimeUnit.SECONDS)).as("a second delivery").isNull();
     mayEnd.countDown();
   }
 
@@ -231,7 +231,7 @@ final class LightClientTest extends LightContract {
   void aRequestThatNobodyAnswersSaysThatItIsStored() {
     client.send(Outgoing.to(topic, "first"));
 
-    assertThatThrownBy(() -> client.request(Outgoing.to(topic, "anybody?"), Duration.ofSeconds(2)))
+    assertThatThrownBy(() -> client.request(Outgoing.to(topic, "anybody?"), Duration.ofSeconds(3)))
         .isInstanceOfSatisfying(
             ClientException.class,
             it -> assertThat(it.kind()).isEqualTo(ClientException.Kind.NO_REPLY));
