@@ -23,6 +23,7 @@ import io.escrowmq.protocol.grpc.v2.RecoverOrphanedTransactionCommand;
 import io.escrowmq.protocol.grpc.v2.RetryPolicy;
 import io.escrowmq.protocol.grpc.v2.SendMessageResponse;
 import io.escrowmq.protocol.grpc.v2.Settings;
+import io.escrowmq.protocol.grpc.v2.TelemetryCommand;
 import io.escrowmq.protocol.grpc.v2.TransactionResolution;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.tx.rules.CheckPolicy;
@@ -141,12 +142,15 @@ final class StreamTest {
 
   @Test
   void anyClientThatSendsToTheTopicIsAskedAboutAnOrphan() throws Exception {
+    half("x");
     try (WireClient other = fixture.client("other")) {
       Stream stream = other.telemetry(producing("t"));
-      assertThat(stream.next().hasSettings()).isTrue();
-      half("x");
+      // An orphan that is due already can overtake the settings.
+      TelemetryCommand first = stream.next();
+      TelemetryCommand second = stream.next();
+      assertThat(first.hasSettings() || second.hasSettings()).isTrue();
       RecoverOrphanedTransactionCommand question =
-          stream.next().getRecoverOrphanedTransactionCommand();
+          (first.hasSettings() ? second : first).getRecoverOrphanedTransactionCommand();
       assertThat(question.getMessage().getBody().toStringUtf8()).isEqualTo("x");
       assertThat(question.getMessage().getTopic()).isEqualTo(named("t"));
       assertThat(
@@ -210,7 +214,7 @@ final class StreamTest {
             .receiveMessage(client.receiving("g", "t").clearLongPollingTimeout().build());
     assertThat(answer.next().getStatus().getCode()).isEqualTo(Code.MESSAGE_NOT_FOUND);
     assertThat(Duration.ofNanos(System.nanoTime() - begin))
-        .isBetween(Duration.ofSeconds(1), Duration.ofMillis(2_850));
+        .isBetween(Duration.ofSeconds(1), Duration.ofMillis(2_500));
   }
 
   @Test
