@@ -441,9 +441,10 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
             .executor()
             .schedule(
                 () -> {
-                  if (current == incoming) {
-                    Throwable earlier = incoming.refusal();
-                    answered(context, incoming, null, earlier != null ? earlier : reason.get());
+                  if (current == incoming && incoming.refusal() != null) {
+                    refuse(context, incoming);
+                  } else if (current == incoming) {
+                    answered(context, incoming, null, reason.get());
                   }
                 },
                 time.toMillis(),
