@@ -51,12 +51,7 @@ public final class StoredProperties {
    * @param own whole properties, none of which the server adds
    */
   public String ofOwn(String own, String uniqueKey) {
-    return own
-        + MessageProperties.UNIQUE_KEY
-        + MessageProperties.NAME_END
-        + uniqueKey
-        + VALUE_END
-        + common;
+    return MessageProperties.append(own, MessageProperties.UNIQUE_KEY, uniqueKey) + common;
   }
 
   private static String without(String text, String name, @Nullable String value) {

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 
 /**
@@ -12,6 +13,12 @@ import io.escrowmq.spi.storage.QueueId;
  *     different for every hand-over, so that a word about an older one changes nothing
  */
 public record Delivery(QueueId queue, long offset, long popTimeMs, int generation) {
+
+  /** Of a message that a pop has given with this lease. */
+  public static Delivery of(Message message, PopLease lease) {
+    return new Delivery(
+        message.queueId(), message.queueOffset(), lease.popTimeMs(), lease.generation());
+  }
 
   /** What became of a word about a delivery. */
   public enum Outcome {

@@ -223,8 +223,7 @@ final class SharedFeed {
       long bytes = 0;
       for (Message it : answer.messages()) {
         bytes += it.size();
-        Delivery delivery =
-            new Delivery(it.queueId(), it.queueOffset(), lease.popTimeMs(), lease.generation());
+        Delivery delivery = Delivery.of(it, lease);
         all.add(
             new Leased(
                 bytes <= MOST_KEPT_BYTES ? it.copy() : null,

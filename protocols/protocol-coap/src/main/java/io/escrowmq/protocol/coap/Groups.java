@@ -8,7 +8,6 @@ import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.PopAnswer;
-import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.QueueStride;
@@ -110,10 +109,8 @@ record Groups(CoapNode node) {
           break;
         }
         Message stored = answer.messages().getFirst();
-        PopLease lease = answer.lease();
-        Delivery delivery =
-            new Delivery(
-                stored.queueId(), stored.queueOffset(), lease.popTimeMs(), lease.generation());
+
+        Delivery delivery = Delivery.of(stored, answer.lease());
         Published message = StoredForm.of(stored, DevicePaths.pathOf(stored).orElseThrow());
         if (!message.isExpired(node.time().nowMs())) {
           return hand(peer, message.publication(), new Receipt(request.consumerGroup(), delivery));

@@ -9,7 +9,6 @@ import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.QueueStride;
-import io.escrowmq.spi.storage.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -124,7 +123,7 @@ final class ReceiveCalls {
   /** The consumer went away while it waited: its messages are for others. */
   private void takeBack(PopRequest request, GrpcCaller from, PopAnswer found) {
     List<Delivery> deliveries =
-        found.messages().stream().map(message -> delivery(message, found.lease())).toList();
+        found.messages().stream().map(message -> Delivery.of(message, found.lease())).toList();
     found.close();
     deliveries.forEach(delivery -> held.released(request.consumerGroup(), delivery));
     if (request.ordered() && !request.attemptId().isEmpty()) {
@@ -144,11 +143,6 @@ final class ReceiveCalls {
             });
   }
 
-  static Delivery delivery(Message message, PopLease lease) {
-    return new Delivery(
-        message.queueId(), message.queueOffset(), lease.popTimeMs(), lease.generation());
-  }
-
   /** The last one says when the server handed them over. */
   private static MessagePieces<ReceiveMessageResponse> pieces(PopAnswer found, CallMemory memory) {
     PopLease lease = found.lease();
@@ -159,7 +153,7 @@ final class ReceiveCalls {
             ReceiveMessageResponse.newBuilder()
                 .setMessage(
                     DeliveredMessage.of(
-                        message, delivery(message, lease), lease.invisibleMs(), memory))
+                        message, Delivery.of(message, lease), lease.invisibleMs(), memory))
                 .build(),
         ReceiveMessageResponse.newBuilder()
             .setDeliveryTimestamp(Times.timestamp(lease.popTimeMs()))

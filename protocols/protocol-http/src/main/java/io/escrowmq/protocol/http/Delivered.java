@@ -52,7 +52,7 @@ record Delivered(
    */
   static Delivered of(Message message, PopLease lease, String broker, Unpacking unpacking) {
     return of(
-        new Receipt(delivery(message, lease), broker),
+        new Receipt(Delivery.of(message, lease), broker),
         PlainMessage.of(message),
         message.reconsumeTimes() + 1,
         Details.of(message),
@@ -90,11 +90,6 @@ record Delivered(
         text,
         text == null ? base64(body) : null,
         packed ? Unpacking.name(body) : null);
-  }
-
-  static Delivery delivery(Message message, PopLease lease) {
-    return new Delivery(
-        message.queueId(), message.queueOffset(), lease.popTimeMs(), lease.generation());
   }
 
   private static @Nullable String text(ByteBuffer body) {

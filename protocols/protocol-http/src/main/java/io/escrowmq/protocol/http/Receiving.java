@@ -209,9 +209,7 @@ final class Receiving {
 
   private void handOver(Handover from, PopAnswer found, CompletableFuture<Answer> answer) {
     List<Delivery> deliveries =
-        found.messages().stream()
-            .map(message -> Delivered.delivery(message, found.lease()))
-            .toList();
+        found.messages().stream().map(message -> Delivery.of(message, found.lease())).toList();
     Answer full =
         from.form()
             .found(found, from.broker())

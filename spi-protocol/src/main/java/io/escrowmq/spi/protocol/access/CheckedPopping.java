@@ -2,7 +2,6 @@ package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
-import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopLeases;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
@@ -31,13 +30,9 @@ record CheckedPopping(PopServices popping, Access access) implements PopServices
   /** To the other members, at once. If that fails, they get them when the lease is over. */
   private void giveBack(PopRequest request, PopAnswer refused) {
     try (refused) {
-      PopLease lease = refused.lease();
+
       List<Delivery> deliveries =
-          refused.messages().stream()
-              .map(it ->
-                  new Delivery(
-                      it.queueId(), it.queueOffset(), lease.popTimeMs(), lease.generation()))
-              .toList();
+          refused.messages().stream().map(it -> Delivery.of(it, refused.lease())).toList();
       if (!deliveries.isEmpty()) {
         var _ = popping.leases().hold(request.consumerGroup(), deliveries, 0);
       }

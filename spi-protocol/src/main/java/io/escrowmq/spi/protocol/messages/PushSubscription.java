@@ -195,12 +195,7 @@ public final class PushSubscription implements AutoCloseable {
   }
 
   private PushedMessage pushed(PopAnswer answer, Message message) {
-    Delivery delivery =
-        new Delivery(
-            message.queueId(),
-            message.queueOffset(),
-            answer.lease().popTimeMs(),
-            answer.lease().generation());
+    Delivery delivery = Delivery.of(message, answer.lease());
     return new PushedMessage(
         PlainMessage.of(message),
         message.reconsumeTimes() + 1,
