@@ -9,7 +9,7 @@ import {Filters, Nothing} from '../parts/filters.js';
 import {Split} from '../parts/split.js';
 import {Listed, table} from '../parts/table.js';
 import {EditUser} from './user-changes.js';
-import {UserDetails} from './user.js';
+import {UserDetails, rolesOf} from './user.js';
 
 /** Who may do what? */
 export function Access() {
@@ -44,9 +44,4 @@ export function Access() {
     ${isNew && html`<${EditUser} close=${close} />`}`;
   return html`<${Split} list=${content} back=${href(['access'], query)}
     details=${name && html`<${UserDetails} key=${name} name=${name} changed=${list.reload} />`} />`;
-}
-
-/** @param {User} user */
-export function rolesOf({type, roles}) {
-  return type === 'SUPER' ? t('user.super') : roles.map((role) => t(`role.${role}`)).join(', ');
 }

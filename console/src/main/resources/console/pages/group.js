@@ -6,11 +6,11 @@ import {html, useEffect, useRef, useState} from '../app/preact.js';
 import {href} from '../app/router.js';
 import {may} from '../app/session.js';
 import {useApi} from '../app/use-api.js';
+import {Why, behindFor} from '../parts/lag.js';
 import {Empty, Problem} from '../parts/problem.js';
 import {Sparkline} from '../parts/sparkline.js';
 import {figure, table} from '../parts/table.js';
 import {DeleteGroup, ResetOffsets} from './group-changes.js';
-import {Why, behindFor} from './groups.js';
 
 const LOOK_EVERY_MS = 3000;
 const SAMPLES = 60;

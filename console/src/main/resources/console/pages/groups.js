@@ -1,17 +1,16 @@
 // @ts-check
-import {duration} from '../app/format.js';
 import {t} from '../app/i18n.js';
 import {html} from '../app/preact.js';
 import {href, route} from '../app/router.js';
 import {useStore} from '../app/store.js';
 import {useList} from '../app/use-api.js';
 import {Filters, Nothing} from '../parts/filters.js';
+import {Why, behindFor} from '../parts/lag.js';
 import {Split} from '../parts/split.js';
 import {Listed, figure, table} from '../parts/table.js';
 import {GroupDetails} from './group.js';
 
 const LOOK_EVERY_MS = 5000;
-const SECOND = 1000;
 
 /** Who is behind, how far, and why? */
 export function Groups() {
@@ -40,21 +39,4 @@ export function Groups() {
     <//>`;
   return html`<${Split} list=${content} back=${href(['groups'], query)}
     details=${name && html`<${GroupDetails} key=${name} name=${name} changed=${list.reload} />`} />`;
-}
-
-/** @param {number | undefined} lagMs */
-export function behindFor(lagMs) {
-  if (!lagMs) {
-    return figure(null);
-  }
-  return lagMs < SECOND ? `< ${duration(SECOND)}` : duration(lagMs);
-}
-
-/**
- * No member, failing, slow: each needs something else of somebody.
- *
- * @param {{cause?: Cause}} props
- */
-export function Why({cause}) {
-  return cause && cause !== 'NONE' ? html`<span class=${`why why-${cause.toLowerCase()}`}>${t(`cause.${cause}`)}</span>` : null;
 }

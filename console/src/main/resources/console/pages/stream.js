@@ -9,11 +9,11 @@ import {may} from '../app/session.js';
 import {useApi, usePreview} from '../app/use-api.js';
 import {Change, Field} from '../parts/dialog.js';
 import {Flow} from '../parts/flow.js';
+import {behindFor} from '../parts/lag.js';
 import {Mark} from '../parts/marks.js';
 import {Problem} from '../parts/problem.js';
 import {figure, table} from '../parts/table.js';
 import {Ago} from '../parts/time.js';
-import {behindFor} from './groups.js';
 
 const LOOK_EVERY_MS = 3000;
 

@@ -4,10 +4,10 @@ import {html} from '../app/preact.js';
 import {href, route} from '../app/router.js';
 import {useStore} from '../app/store.js';
 import {useApi} from '../app/use-api.js';
+import {behindFor} from '../parts/lag.js';
 import {Empty, Problem} from '../parts/problem.js';
 import {Split} from '../parts/split.js';
 import {figure, table} from '../parts/table.js';
-import {behindFor} from './groups.js';
 import {Silent, StreamDetails, StreamState} from './stream.js';
 
 const LOOK_EVERY_MS = 5000;

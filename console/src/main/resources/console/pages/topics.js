@@ -7,11 +7,11 @@ import {may} from '../app/session.js';
 import {useStore} from '../app/store.js';
 import {useApi, useList} from '../app/use-api.js';
 import {Filters, Nothing} from '../parts/filters.js';
+import {Why, behindFor} from '../parts/lag.js';
 import {Empty, Problem} from '../parts/problem.js';
 import {Split} from '../parts/split.js';
 import {Listed, figure, table} from '../parts/table.js';
 import {FoundMessages, MessageFilters} from './browse.js';
-import {Why, behindFor} from './groups.js';
 import {SendMessage} from './send-message.js';
 import {ChangeTopic, CreateTopic, DeleteTopic} from './topic-changes.js';
 

@@ -7,7 +7,6 @@ import {may} from '../app/session.js';
 import {useApi} from '../app/use-api.js';
 import {Empty, Problem} from '../parts/problem.js';
 import {table} from '../parts/table.js';
-import {rolesOf} from './access.js';
 import {AddRight, DeleteUser, EditUser} from './user-changes.js';
 
 /** @param {{name: string, changed: () => void}} props */
@@ -54,4 +53,9 @@ export function UserDetails({name, changed}) {
     ${dialog === 'edit' && html`<${EditUser} user=${user.data} close=${close} />`}
     ${dialog === 'right' && html`<${AddRight} user=${name} entries=${entries} close=${close} />`}
     ${dialog === 'delete' && html`<${DeleteUser} name=${name} close=${close} />`}`;
+}
+
+/** @param {User} user */
+export function rolesOf({type, roles}) {
+  return type === 'SUPER' ? t('user.super') : roles.map((role) => t(`role.${role}`)).join(', ');
 }
