@@ -2,6 +2,7 @@ package io.escrowmq.protocol.grpc;
 
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ClientSoftware;
 import io.escrowmq.spi.protocol.Routes;
@@ -80,7 +81,7 @@ final class Admission {
   }
 
   private void report(InetSocketAddress from, String refusal) {
-    node.traffic().count(Traffic.Event.ACCESS_DENIED);
+    node.traffic().count(TrafficMetric.ACCESS_DENIED_TOTAL);
     node.faults().report(PeerFaults.Kind.ACCESS, from, ForeignText.inOneLine(refusal));
   }
 

@@ -1,6 +1,8 @@
 package io.escrowmq.protocol.grpc;
 
 import com.google.protobuf.Message;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -15,10 +17,10 @@ final class CallEnds<Q extends Message, A extends Message> {
 
   private final MethodDescriptor<Q, A> method;
   private final Admission admission;
-  private final Traffic traffic;
+  private final TrafficMetrics traffic;
   private final A kind;
 
-  CallEnds(MethodDescriptor<Q, A> method, Admission admission, Traffic traffic) {
+  CallEnds(MethodDescriptor<Q, A> method, Admission admission, TrafficMetrics traffic) {
     this.method = method;
     this.admission = admission;
     this.traffic = traffic;
@@ -27,7 +29,7 @@ final class CallEnds<Q extends Message, A extends Message> {
 
   /** Who calls; empty if the call is over, because that cannot be told. */
   Optional<GrpcCaller> begin(ServerCall<Request<Q>, A> call, Metadata headers) {
-    traffic.count(Traffic.Event.CALLS);
+    traffic.count(TrafficMetric.CALLS_TOTAL);
     try {
       return Optional.of(admission.caller(call, headers));
     } catch (CallException e) {
@@ -39,7 +41,7 @@ final class CallEnds<Q extends Message, A extends Message> {
 
   /** Counts a refusal, and says it in the method's words. */
   A refusal(@Nullable Throwable reason) {
-    traffic.count(Traffic.Event.CALLS_REFUSED);
+    traffic.count(TrafficMetric.CALLS_REFUSED_TOTAL);
     Throwable known = reason == null ? new IllegalStateException("no answer") : reason;
     return Refusals.answer(kind, Refusals.of(method.getFullMethodName(), known));
   }

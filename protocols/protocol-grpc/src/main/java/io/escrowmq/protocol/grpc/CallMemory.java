@@ -3,6 +3,7 @@ package io.escrowmq.protocol.grpc;
 import io.escrowmq.protocol.grpc.settings.GrpcSettings;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -193,8 +194,7 @@ final class CallMemory extends ServerStreamTracer {
   }
 
   boolean hasRoomToAnswer(long bytes) {
-    return node.traffic().change(Traffic.Level.ANSWERS_UNSENT_BYTES, 0) + bytes
-        <= MOST_UNSENT_BYTES;
+    return node.traffic().value(TrafficMetric.ANSWERS_UNSENT_BYTES) + bytes <= MOST_UNSENT_BYTES;
   }
 
   /** The client has yet to take so much; 0 once it took everything. */
@@ -206,7 +206,7 @@ final class CallMemory extends ServerStreamTracer {
 
   private void changeUnsent(long now) {
     unsentOfConnection.addAndGet(now - unsent);
-    long _ = node.traffic().change(Traffic.Level.ANSWERS_UNSENT_BYTES, now - unsent);
+    node.traffic().add(TrafficMetric.ANSWERS_UNSENT_BYTES, now - unsent);
     unsent = now;
   }
 

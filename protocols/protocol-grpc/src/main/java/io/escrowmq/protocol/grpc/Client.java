@@ -4,6 +4,8 @@ import io.escrowmq.protocol.grpc.settings.GrpcSettings;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.grpc.v2.RecoverOrphanedTransactionCommand;
 import io.escrowmq.protocol.grpc.v2.TelemetryCommand;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.ServerPush;
@@ -31,7 +33,7 @@ final class Client implements ClientConnection {
 
   private final GrpcCaller caller;
   private final ServerCall<?, TelemetryCommand> stream;
-  private final Traffic traffic;
+  private final TrafficMetrics traffic;
   private Set<String> producesFor = Set.of();
   private List<Heartbeat.Consumer> consumes = List.of();
   private boolean described;
@@ -41,7 +43,7 @@ final class Client implements ClientConnection {
   private volatile boolean gone;
   private volatile long lastWordNanos;
 
-  Client(GrpcCaller caller, ServerCall<?, TelemetryCommand> stream, Traffic traffic) {
+  Client(GrpcCaller caller, ServerCall<?, TelemetryCommand> stream, TrafficMetrics traffic) {
     this.caller = caller;
     this.stream = stream;
     this.traffic = traffic;
@@ -220,7 +222,7 @@ final class Client implements ClientConnection {
     if (!open || !stream.isReady()) {
       return false;
     }
-    traffic.count(Traffic.Event.PUSHES);
+    traffic.count(TrafficMetric.PUSHES_TOTAL);
     // What goes out at once is no matter; of more the stream says when it was taken.
     caller.memory().unsent(command.getSerializedSize());
     stream.sendMessage(command);

@@ -4,6 +4,7 @@ import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.grpc.v2.HeartbeatRequest;
 import io.escrowmq.protocol.grpc.v2.HeartbeatResponse;
 import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.grpc.Status;
 import java.time.Duration;
@@ -59,7 +60,7 @@ final class Clients {
 
   /** A client opened its stream, in place of one that it may have had. Blocks. */
   void opened(Client client) {
-    long _ = node.traffic().change(Traffic.Level.CLIENTS, 1);
+    node.traffic().add(TrafficMetric.CLIENTS, 1);
     Client before = open.put(Key.of(client.origin()), client);
     if (!client.isOpen()) {
       // It was over before this began.
@@ -77,7 +78,7 @@ final class Clients {
   void closed(Client client, Status status) {
     boolean leaves = client.leave();
     if (client.end(status)) {
-      long _ = node.traffic().change(Traffic.Level.CLIENTS, -1);
+      node.traffic().add(TrafficMetric.CLIENTS, -1);
     } else if (leaves) {
       withoutStream.decrementAndGet();
     }
@@ -101,7 +102,7 @@ final class Clients {
       closed(client, status);
     } else if (client.end(status)) {
       withoutStream.incrementAndGet();
-      long _ = node.traffic().change(Traffic.Level.CLIENTS, -1);
+      node.traffic().add(TrafficMetric.CLIENTS, -1);
       leaveGroups(client);
     }
   }

@@ -11,7 +11,7 @@ import io.escrowmq.protocol.grpc.v2.PullMessageResponse;
 import io.escrowmq.protocol.grpc.v2.ReceiveMessageRequest;
 import io.escrowmq.protocol.grpc.v2.ReceiveMessageResponse;
 import io.escrowmq.protocol.grpc.v2.Status;
-import io.escrowmq.protocol.net.ListenerThreads;
+import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.protocol.net.UnsentAnswers;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -88,22 +88,18 @@ final class GrpcEngine {
   }
 
   /** Makes everything ready for connections; blocks. */
-  static GrpcEngine start(GrpcNode node, ListenerThreads threads) {
-    GrpcEngine engine = new GrpcEngine(node, threads.loops());
+  static GrpcEngine start(GrpcNode node, TcpListener listener) {
+    GrpcEngine engine = new GrpcEngine(node, listener.threads().loops());
     try {
       Server _ = engine.server.start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    UnsentAnswers unsent =
-        new UnsentAnswers(
-            node.connections(),
-            Connections::unsentBytes,
-            new UnsentAnswers.Bound(CallMemory.MOST_UNSENT_BYTES, "a quarter of the direct memory"),
-            () -> node.traffic().count(Traffic.Event.CONNECTIONS_UNREAD_CLOSED),
-            node.faults());
-    threads.every(UnsentAnswers.ROUND, unsent::look);
-    threads.everyBlocking(HeldMessages.PERIOD, engine.held::renew);
+    listener.limitUnsentBytes(
+        node.connections(),
+        Connections::unsentBytes,
+        new UnsentAnswers.Bound(CallMemory.MOST_UNSENT_BYTES, "a quarter of the direct memory"));
+    listener.threads().everyBlocking(HeldMessages.PERIOD, engine.held::renew);
     return engine;
   }
 

@@ -3,6 +3,7 @@ package io.escrowmq.protocol.grpc;
 import io.escrowmq.protocol.grpc.settings.GrpcSettings;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -18,7 +19,7 @@ import java.util.concurrent.Semaphore;
 record GrpcNode(
     GrpcSettings settings,
     ProtocolContext context,
-    Traffic traffic,
+    TrafficMetrics traffic,
     PeerFaults faults,
     FrameMemory.Part frames,
     FrameMemory.Part calls,

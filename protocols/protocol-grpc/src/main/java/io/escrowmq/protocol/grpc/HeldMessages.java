@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.grpc;
 
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopLease;
@@ -73,7 +74,7 @@ final class HeldMessages {
         held.offsets().add(message.queueOffset());
       }
     }
-    long _ = node.traffic().change(Traffic.Level.MESSAGES_HELD, answer.messages().size());
+    node.traffic().add(TrafficMetric.MESSAGES_HELD, answer.messages().size());
   }
 
   /** The consumer is done with a message, or gave it back: it is not renewed any more. */
@@ -86,7 +87,7 @@ final class HeldMessages {
     boolean empty;
     synchronized (held.offsets()) {
       if (held.offsets().remove(delivery.offset())) {
-        long _ = node.traffic().change(Traffic.Level.MESSAGES_HELD, -1);
+        node.traffic().add(TrafficMetric.MESSAGES_HELD, -1);
       }
       empty = held.offsets().isEmpty();
     }
@@ -135,7 +136,7 @@ final class HeldMessages {
   private void forget(Batch batch, Held held) {
     if (batches.remove(batch, held)) {
       synchronized (held.offsets()) {
-        long _ = node.traffic().change(Traffic.Level.MESSAGES_HELD, -held.offsets().size());
+        node.traffic().add(TrafficMetric.MESSAGES_HELD, -held.offsets().size());
       }
     }
   }

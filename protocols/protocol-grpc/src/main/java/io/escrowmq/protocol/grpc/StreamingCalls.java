@@ -2,6 +2,7 @@ package io.escrowmq.protocol.grpc;
 
 import com.google.protobuf.Message;
 import io.escrowmq.protocol.grpc.v2.Status;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -150,7 +151,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
         return;
       }
       waiting.add(this);
-      long _ = node.traffic().change(Traffic.Level.RECEIVES_WAITING, 1);
+      node.traffic().add(TrafficMetric.RECEIVES_WAITING, 1);
       A stopped = last;
       if (stopped != null) {
         finish(stopped);
@@ -216,7 +217,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
 
     private void noLongerWaiting() {
       if (waiting.remove(this)) {
-        long _ = node.traffic().change(Traffic.Level.RECEIVES_WAITING, -1);
+        node.traffic().add(TrafficMetric.RECEIVES_WAITING, -1);
       }
     }
 

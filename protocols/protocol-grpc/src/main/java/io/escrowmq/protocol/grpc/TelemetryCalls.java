@@ -7,6 +7,7 @@ import io.escrowmq.protocol.grpc.v2.Language;
 import io.escrowmq.protocol.grpc.v2.Settings;
 import io.escrowmq.protocol.grpc.v2.SubscriptionEntry;
 import io.escrowmq.protocol.grpc.v2.TelemetryCommand;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Subscription;
@@ -42,7 +43,7 @@ final class TelemetryCalls
   @Override
   public ServerCall.Listener<Request<TelemetryCommand>> startCall(
       ServerCall<Request<TelemetryCommand>, TelemetryCommand> call, Metadata headers) {
-    node.traffic().count(Traffic.Event.CALLS);
+    node.traffic().count(TrafficMetric.CALLS_TOTAL);
     GrpcCaller caller;
     try {
       caller = admission.caller(call, headers);
@@ -130,7 +131,7 @@ final class TelemetryCalls
   /** A stream has no other status than gRPC's own. */
   private Status status(Throwable failure) {
     io.escrowmq.protocol.grpc.v2.Status told = Refusals.of("Telemetry", failure);
-    node.traffic().count(Traffic.Event.CALLS_REFUSED);
+    node.traffic().count(TrafficMetric.CALLS_REFUSED_TOTAL);
     Status status =
         switch (told.getCode()) {
           case UNAUTHORIZED -> Status.UNAUTHENTICATED;

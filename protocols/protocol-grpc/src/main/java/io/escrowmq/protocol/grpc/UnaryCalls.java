@@ -1,6 +1,8 @@
 package io.escrowmq.protocol.grpc;
 
 import com.google.protobuf.Message;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -17,7 +19,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
     implements ServerCallHandler<Request<Q>, A> {
 
   private final CallEnds<Q, A> ends;
-  private final Traffic traffic;
+  private final TrafficMetrics traffic;
   private final Executor blocking;
   private final Answering<Q, A> answering;
 
@@ -88,7 +90,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
             new Metadata());
         return;
       }
-      long _ = traffic.change(Traffic.Level.CALLS_IN_FLIGHT, 1);
+      traffic.add(TrafficMetric.CALLS_IN_FLIGHT, 1);
       CompletionStage<A> answer;
       try {
         answer =
@@ -110,7 +112,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
     }
 
     private void answered(@Nullable A given, @Nullable Throwable failure) {
-      long _ = traffic.change(Traffic.Level.CALLS_IN_FLIGHT, -1);
+      traffic.add(TrafficMetric.CALLS_IN_FLIGHT, -1);
       ends.finish(call, caller.memory(), given == null ? ends.refusal(failure) : given);
     }
   }

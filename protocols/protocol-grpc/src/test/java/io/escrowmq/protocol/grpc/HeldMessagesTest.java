@@ -8,6 +8,8 @@ import io.escrowmq.protocol.grpc.v2.MessagingServiceGrpc;
 import io.escrowmq.protocol.grpc.v2.TelemetryCommand;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
@@ -57,7 +59,7 @@ final class HeldMessagesTest {
               (Routes) door(Routes.class),
               time,
               _ -> {}),
-          new Traffic(),
+          new TrafficMetrics(),
           new PeerFaults(_ -> {}, _ -> {}),
           new FrameMemory().part(1),
           new FrameMemory().part(1),
@@ -177,14 +179,16 @@ final class HeldMessagesTest {
       var _ = clients.heartbeat(HeartbeatRequest.getDefaultInstance(), consumer);
     }
     assertThat(holds).hasSizeBetween(10, 30).allMatch(hold -> hold.startsWith("[1] for 2"));
-    assertThat(node.traffic().statistics(0, 0)).containsEntry("messages-held", 1L);
+    assertThat(node.traffic().statistics(TrafficMetric.MESSAGES_HELD))
+        .containsEntry("messages-held", 1L);
 
     holds.clear();
     for (int i = 0; i < 7; i++) {
       look(Duration.ofSeconds(5));
     }
     assertThat(holds).as("none goes on for longer than 30 s after the last").hasSizeLessThan(2);
-    assertThat(node.traffic().statistics(0, 0)).containsEntry("messages-held", 0L);
+    assertThat(node.traffic().statistics(TrafficMetric.MESSAGES_HELD))
+        .containsEntry("messages-held", 0L);
     look(Clients.SILENCE);
     assertThat(clients.find(consumer)).isEmpty();
   }
@@ -199,6 +203,7 @@ final class HeldMessagesTest {
     int before = holds.size();
     look(Duration.ofSeconds(16));
     assertThat(holds).hasSize(before);
-    assertThat(node.traffic().statistics(0, 0)).containsEntry("messages-held", 0L);
+    assertThat(node.traffic().statistics(TrafficMetric.MESSAGES_HELD))
+        .containsEntry("messages-held", 0L);
   }
 }

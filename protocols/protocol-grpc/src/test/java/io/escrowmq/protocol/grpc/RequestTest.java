@@ -13,6 +13,7 @@ import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.grpc.v2.MessagingServiceGrpc;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolSettings;
@@ -56,7 +57,7 @@ final class RequestTest {
         GrpcSettings.parse(new ProtocolSettings("127.0.0.1", "127.0.0.1", options)),
         new ProtocolContext(
             nobody(BrokerServices.class), nobody(Routes.class), TimeSource.system(), _ -> {}),
-        new Traffic(),
+        new TrafficMetrics(),
         new PeerFaults(_ -> {}, _ -> {}),
         new FrameMemory().part(1),
         new FrameMemory().part(1),

@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.http.Outlet.Push;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -136,7 +137,8 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
   }
 
   private void begin(ChannelHandlerContext context, HttpRequest head) {
-    node.traffic().requestBegan();
+    node.traffic().count(TrafficMetric.REQUESTS_TOTAL);
+    node.traffic().requests().began();
     connection.requestBegan();
     Incoming incoming =
         new Incoming(
@@ -165,7 +167,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
   private void refuse(ChannelHandlerContext context, Incoming incoming) {
     Throwable reason = incoming.refusal();
     if (reason != null) {
-      node.traffic().count(Traffic.Event.REQUESTS_REFUSED);
+      node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
       send(context, incoming, problem(incoming, reason));
     }
   }
@@ -225,7 +227,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
       return;
     }
     if (given == null) {
-      node.traffic().count(Traffic.Event.REQUESTS_FAILED);
+      node.traffic().count(TrafficMetric.REQUESTS_FAILED_TOTAL);
     } else if (given.source().isPresent()) {
       begin(context, incoming, given, given.source().get());
       return;
@@ -289,13 +291,13 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     HttpUtil.setKeepAlive(response.headers(), incoming.head().protocolVersion(), stays);
     int bytes = response.content().readableBytes();
     connection.unsent(bytes);
-    node.traffic().unsent(bytes);
+    node.traffic().add(TrafficMetric.ANSWERS_UNSENT_BYTES, bytes);
     ChannelFuture written =
         context
             .writeAndFlush(response)
             .addListener(sent -> {
               connection.unsent(-bytes);
-              node.traffic().unsent(-bytes);
+              node.traffic().add(TrafficMetric.ANSWERS_UNSENT_BYTES, -bytes);
               if (!sent.isSuccess()) {
                 answer.lost();
               }

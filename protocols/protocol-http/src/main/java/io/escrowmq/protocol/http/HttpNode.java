@@ -2,6 +2,8 @@ package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.access.ForeignText;
 import java.net.SocketAddress;
@@ -16,7 +18,7 @@ import java.util.concurrent.Executor;
 record HttpNode(
     HttpSettings settings,
     ProtocolContext context,
-    Traffic traffic,
+    TrafficMetrics traffic,
     PeerFaults faults,
     FrameMemory.Part requests,
     Executor blocking) {
@@ -31,7 +33,7 @@ record HttpNode(
   String malformed(SocketAddress peer, Throwable cause) {
     String why = ForeignText.inOneLine("" + cause.getMessage());
     String told = why.substring(0, Math.min(why.length(), LONGEST_REASON));
-    traffic.count(Traffic.Event.FRAMES_MALFORMED);
+    traffic.count(TrafficMetric.FRAMES_MALFORMED_TOTAL);
     faults.report(PeerFaults.Kind.MALFORMED, peer, told);
     return told;
   }

@@ -1,6 +1,8 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.http.Problems.Problem;
+import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
@@ -17,7 +19,7 @@ final class Outlet {
 
   private final ChannelHandlerContext context;
   private final HttpConnection connection;
-  private final Traffic traffic;
+  private final TrafficMetrics traffic;
   private final Form form;
   private final Runnable ended;
   private final Future<?> pulse;
@@ -66,7 +68,7 @@ final class Outlet {
   Outlet(
       ChannelHandlerContext context,
       HttpConnection connection,
-      Traffic traffic,
+      TrafficMetrics traffic,
       Form form,
       Runnable ended) {
     this.context = context;
@@ -108,13 +110,13 @@ final class Outlet {
   private void write(ByteBufHolder written) {
     int bytes = written.content().readableBytes();
     connection.unsent(bytes);
-    traffic.unsent(bytes);
+    traffic.add(TrafficMetric.ANSWERS_UNSENT_BYTES, bytes);
     var _ =
         context
             .writeAndFlush(written)
             .addListener(_ -> {
               connection.unsent(-bytes);
-              traffic.unsent(-bytes);
+              traffic.add(TrafficMetric.ANSWERS_UNSENT_BYTES, -bytes);
             });
   }
 

@@ -1,13 +1,11 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.net.Certificates;
-import io.escrowmq.protocol.net.ConnectionLimits;
 import io.escrowmq.protocol.net.TlsDetector;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
@@ -48,22 +46,13 @@ final class Pipelines extends ChannelInitializer<Channel> {
   private static final String LAST = "last";
 
   private final HttpNode node;
-  private final ConnectionLimits gate;
   private final @Nullable Certificates certificates;
-  private final ChannelGroup connections;
   private final Reception reception;
   private final LastHandler last;
 
-  Pipelines(
-      HttpNode node,
-      ConnectionLimits gate,
-      @Nullable Certificates certificates,
-      ChannelGroup connections,
-      RouteTable routes) {
+  Pipelines(HttpNode node, @Nullable Certificates certificates, RouteTable routes) {
     this.node = node;
-    this.gate = gate;
     this.certificates = certificates;
-    this.connections = connections;
     this.reception = new Reception(node, routes);
     this.last = new LastHandler(node);
   }
@@ -83,16 +72,9 @@ final class Pipelines extends ChannelInitializer<Channel> {
 
   @Override
   protected void initChannel(Channel channel) {
-    if (channel.remoteAddress() == null) {
-      // Reset by the peer before it was accepted.
-      var _ = channel.close();
-      return;
-    }
     HttpConnection connection = HttpConnection.open(channel, node.context().time().nanos());
-    connections.add(channel);
     channel
         .pipeline()
-        .addLast("limits", gate)
         .addLast(
             "tls-detector",
             new TlsDetector(

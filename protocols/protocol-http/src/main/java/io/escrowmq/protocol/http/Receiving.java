@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopRequest;
@@ -102,7 +103,8 @@ final class Receiving {
 
   /** Counts somebody who waits for messages. If the server stops before, he gets none. */
   void await(CompletableFuture<Answer> answer, Form form) {
-    if (node.traffic().unsentBytes() > node.settings().limits().unsentBytes()) {
+    if (node.traffic().value(TrafficMetric.ANSWERS_UNSENT_BYTES)
+        > node.settings().limits().unsentBytes()) {
       throw new Refusal(
               429,
               "OVERLOADED",
@@ -114,11 +116,11 @@ final class Receiving {
     }
     Waiter waiter = new Waiter(answer, form);
     waiting.add(waiter);
-    node.traffic().waiting(1);
+    node.traffic().add(TrafficMetric.RECEIVES_WAITING, 1);
     var _ =
         answer.whenComplete((_, _) -> {
           waiting.remove(waiter);
-          node.traffic().waiting(-1);
+          node.traffic().add(TrafficMetric.RECEIVES_WAITING, -1);
         });
     if (node.traffic().requests().isClosed()) {
       // It may have begun to wait after the others were sent away.

@@ -2,6 +2,7 @@ package io.escrowmq.protocol.http;
 
 import io.escrowmq.protocol.http.alibaba.SignedLogin;
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ClientSoftware;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
@@ -217,7 +218,7 @@ final class Reception {
   }
 
   private void report(InetSocketAddress from, String refusal) {
-    node.traffic().count(Traffic.Event.ACCESS_DENIED);
+    node.traffic().count(TrafficMetric.ACCESS_DENIED_TOTAL);
     node.faults().report(PeerFaults.Kind.ACCESS, from, ForeignText.inOneLine(refusal));
   }
 

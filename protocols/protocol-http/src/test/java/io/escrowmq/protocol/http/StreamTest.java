@@ -8,9 +8,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.escrowmq.protocol.net.ConnectionLimits;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.protocol.security.Caller;
@@ -21,10 +21,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.local.LocalServerChannel;
 import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -70,7 +68,7 @@ final class StreamTest {
     return new HttpNode(
         HttpSettings.parse(new ProtocolSettings("127.0.0.1", "127.0.0.1", Map.of())),
         fixture.context,
-        new Traffic(),
+        new TrafficMetrics(),
         new PeerFaults(_ -> {}, _ -> {}),
         new FrameMemory().part(1 << 20),
         Runnable::run);
@@ -83,12 +81,7 @@ final class StreamTest {
             List.of(
                 Route.of("POST", "/quick/{name}", Route.Kind.QUICK, StreamTest::echo).withKey(),
                 Route.of("POST", "/beside/{name}", Route.Kind.BESIDE, StreamTest::echo)));
-    return new Pipelines(
-        node,
-        new ConnectionLimits(1_000, 1_000, node.faults(), () -> {}, HttpSettings.PREFIX),
-        null,
-        new DefaultChannelGroup(GlobalEventExecutor.INSTANCE),
-        routes);
+    return new Pipelines(node, null, routes);
   }
 
   private static RouteTable realRoutes() {

@@ -10,6 +10,7 @@ import io.escrowmq.protocol.mqtt.wire.PacketWriter;
 import io.escrowmq.protocol.mqtt.wire.Reason;
 import io.escrowmq.protocol.mqtt.wire.Violation;
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.netty.channel.Channel;
@@ -90,7 +91,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
               PeerFaults.Kind.TLS, client.address, cause.getClass().getSimpleName() + " in TLS");
     } else if (failure instanceof DecoderException
         || failure instanceof WebSocketHandshakeException) {
-      node.counters().count(MqttNode.Event.CONNECTIONS_MALFORMED_CLOSED);
+      node.traffic().count(TrafficMetric.CONNECTIONS_MALFORMED_CLOSED_TOTAL);
       node.faults().report(PeerFaults.Kind.MALFORMED, client.address, failure.getMessage());
     } else if (!(cause instanceof IOException)) {
       LOG.error("Unexpected failure on the connection of {}", client.address, failure);
@@ -281,9 +282,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
           default -> PeerFaults.Kind.MALFORMED;
         };
     if (kind == PeerFaults.Kind.MALFORMED) {
-      node.counters().count(MqttNode.Event.CONNECTIONS_MALFORMED_CLOSED);
+      node.traffic().count(TrafficMetric.CONNECTIONS_MALFORMED_CLOSED_TOTAL);
     } else if (kind == PeerFaults.Kind.ACCESS && connected == null) {
-      node.counters().count(MqttNode.Event.LOGINS_REFUSED);
+      node.traffic().count(TrafficMetric.LOGINS_REFUSED_TOTAL);
     }
     node.faults().report(kind, client.address, violation.text());
     end(violation.reason(), violation.text());
@@ -337,7 +338,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       dismissed(
           Link.Ending.NOT_AUTHORIZED, "the user was deleted or disabled, or has another secret");
     } else if (outlet.isInTheWay()) {
-      node.counters().count(MqttNode.Event.CONNECTIONS_UNREAD_CLOSED);
+      node.traffic().count(TrafficMetric.CONNECTIONS_UNREAD_CLOSED_TOTAL);
       node.faults()
           .report(
               PeerFaults.Kind.LIMIT,
@@ -354,7 +355,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       // It is the server that reads nothing.
       client.heardNanos = node.time().nanos();
     } else if (!ended) {
-      node.counters().count(MqttNode.Event.CONNECTIONS_IDLE_CLOSED);
+      node.traffic().count(TrafficMetric.CONNECTIONS_IDLE_CLOSED_TOTAL);
       end(
           connected == null ? Reason.UNAVAILABLE : Reason.KEEP_ALIVE_TIMEOUT,
           "the client was silent for too long");

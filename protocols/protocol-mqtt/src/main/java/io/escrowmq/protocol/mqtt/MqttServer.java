@@ -7,10 +7,11 @@ import io.escrowmq.protocol.mqtt.relay.RelayProof;
 import io.escrowmq.protocol.mqtt.wire.PacketDecoder;
 import io.escrowmq.protocol.mqtt.wire.Reason;
 import io.escrowmq.protocol.net.Certificates;
-import io.escrowmq.protocol.net.Counters;
 import io.escrowmq.protocol.net.FrameMemory;
-import io.escrowmq.protocol.net.OpenRequests;
+import io.escrowmq.protocol.net.PortSettings;
+import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.protocol.net.TlsDetector;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -27,7 +28,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ final class MqttServer implements ProtocolServer {
   private static final AttributeKey<Connection> CONNECTION =
       AttributeKey.valueOf(Connection.class, "connection");
 
-  private final Listener listener;
+  private final TcpListener listener;
   private final MqttNode node;
   private final FrameMemory.Part packets;
   private final @Nullable Certificates certificates;
@@ -57,7 +57,7 @@ final class MqttServer implements ProtocolServer {
     this.relayKey = place.cluster().map(MqttServer::keyOf);
     this.packets = memory.part(settings.limits().unfinishedBytes());
     this.pages = settings.port().pages(authority.enforced());
-    this.listener = new Listener(settings, relayKey.isPresent());
+    this.listener = new TcpListener(settings.listener(relayKey.isPresent()), LOG);
     DeviceTopics topics =
         new DeviceTopics(
             MqttProtocolProvider.ID, place, context.time(), settings.limits().sessionsPerUser());
@@ -68,10 +68,8 @@ final class MqttServer implements ProtocolServer {
             topics,
             new Admission(
                 authority, new LoginPace(context.time()), random, topics.mostExpirySeconds()),
-            listener.faults,
-            new OpenRequests(),
-            new AtomicLong(),
-            new Counters<>(MqttNode.Event.class));
+            listener.faults(),
+            listener.traffic());
   }
 
   private static byte[] keyOf(DeviceCluster cluster) {
@@ -85,36 +83,23 @@ final class MqttServer implements ProtocolServer {
   }
 
   static MqttServer start(MqttSettings settings, ProtocolContext context, FrameMemory memory) {
-    MqttServer server = new MqttServer(settings, context, memory);
-    try {
-      server.listen(context);
-      return server;
-    } catch (RuntimeException e) {
-      server.close();
-      throw e;
-    }
+    return TcpListener.start(new MqttServer(settings, context, memory), it -> it.listen(context));
   }
 
   private void listen(ProtocolContext context) {
-    listener.bind(context, this::serve);
-    listener.threads.every(LOOK, this::look);
+    PortSettings port = node.settings().port();
+    listener.advertise(
+        context, listener.bind(MqttProtocolProvider.ID, "port", port.number(), this::serve));
+    listener.threads().every(LOOK, this::look);
     if (relayKey.isPresent()) {
-      listener.threads.everyBlocking(CLUSTER_LOOK, node.topics()::watchCluster);
+      listener.threads().everyBlocking(CLUSTER_LOOK, node.topics()::watchCluster);
     }
     node.topics().start();
-    Certificates shown = certificates;
-    if (shown != null) {
-      node.settings()
-          .port()
-          .certificate()
-          .ifPresent(
-              files -> listener.threads.everyBlocking(files.reloadInterval(), shown::refresh));
+    if (certificates != null) {
+      certificates.scheduleRefresh(listener.threads());
     }
-    String tls =
-        shown == null
-            ? ""
-            : node.settings().port().plain() ? ", with and without TLS" : ", with TLS";
-    listener.accept(tls + (relayKey.isPresent() ? ", for the servers of the cluster" : ""));
+    String peers = relayKey.isPresent() ? ", for the servers of the cluster" : "";
+    listener.startAccepting("MQTT", port.describeTls() + peers);
   }
 
   private void serve(Channel channel) {
@@ -141,7 +126,7 @@ final class MqttServer implements ProtocolServer {
 
   private void look() {
     long now = node.time().nanos();
-    for (Channel channel : listener.connections) {
+    for (Channel channel : listener.connections()) {
       channel.attr(CONNECTION).get().look(now);
     }
   }
@@ -153,34 +138,30 @@ final class MqttServer implements ProtocolServer {
 
   @Override
   public Map<String, Long> statistics() {
-    Map<String, Long> statistics = listener.statistics();
+    Map<String, Long> statistics =
+        listener.statistics(
+            TrafficMetric.UNSENT_BYTES,
+            TrafficMetric.CONNECTIONS_MALFORMED_CLOSED_TOTAL,
+            TrafficMetric.CONNECTIONS_IDLE_CLOSED_TOTAL,
+            TrafficMetric.CONNECTIONS_UNREAD_CLOSED_TOTAL,
+            TrafficMetric.LOGINS_REFUSED_TOTAL,
+            TrafficMetric.MESSAGES_REFUSED_TOTAL);
     statistics.put("unfinished-bytes", packets.heldBytes());
-    statistics.put("unsent-bytes", node.unsent().get());
-    node.counters().addTo(statistics);
     node.topics().addTo(statistics);
     return statistics;
   }
 
   @Override
   public void drain(Duration atMost) {
-    listener.stopAccepting();
-    node.requests().close();
-    try {
-      if (!node.requests().awaitNone(atMost)) {
-        LOG.warn("Messages were still unanswered after {} ms of draining", atMost.toMillis());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    listener.drain(atMost);
   }
 
   /** Sessions first: a client that the server sends away has not vanished. */
   @Override
   public void close() {
     listener.stopAccepting();
-    node.requests().close();
     node.topics().close();
-    for (Channel channel : listener.connections) {
+    for (Channel channel : listener.connections()) {
       channel.attr(CONNECTION).get().endSoon(Reason.SHUTTING_DOWN, "the server is shutting down");
     }
     listener.close();

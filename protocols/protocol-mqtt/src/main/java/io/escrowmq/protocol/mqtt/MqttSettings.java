@@ -3,6 +3,7 @@ package io.escrowmq.protocol.mqtt;
 import io.escrowmq.protocol.net.ListenerOptions;
 import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;
+import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.storage.StorageOption;
 import io.netty.util.internal.PlatformDependent;
@@ -88,6 +89,21 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
       long unfinishedBytes,
       long unsentBytes,
       Duration connect) {}
+
+  /**
+   * The settings of the listener.
+   *
+   * @param relayed whether its connections come from other servers, which count them by address
+   */
+  TcpListener.ListenerConfig listener(boolean relayed) {
+    return new TcpListener.ListenerConfig(
+        MqttProtocolProvider.ID,
+        port.bindAddress(),
+        port.advertisedAddress(),
+        eventLoops,
+        limits.connections(),
+        relayed ? limits.connections() : limits.connectionsPerAddress());
+  }
 
   static MqttSettings parse(ProtocolSettings settings) {
     ProtocolOptions options = new ProtocolOptions(PREFIX, settings.options());

@@ -6,6 +6,7 @@ import io.escrowmq.protocol.mqtt.wire.PacketWriter;
 import io.escrowmq.protocol.mqtt.wire.Version;
 import io.escrowmq.protocol.net.Farewell;
 import io.escrowmq.protocol.net.ListenerThreads;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.nio.ByteBuffer;
@@ -78,7 +79,8 @@ final class Outlet implements Link {
   }
 
   private boolean isNodeFull() {
-    return node.unsent().get() >= node.settings().limits().unsentBytes();
+    return node.traffic().value(TrafficMetric.UNSENT_BYTES)
+        >= node.settings().limits().unsentBytes();
   }
 
   boolean takesAnswers() {
@@ -137,7 +139,7 @@ final class Outlet implements Link {
 
   private void count(long bytes, int answers) {
     unsentBytes.addAndGet(bytes);
-    node.unsent().addAndGet(bytes);
+    node.traffic().add(TrafficMetric.UNSENT_BYTES, bytes);
     unsentAnswers.addAndGet(answers);
   }
 

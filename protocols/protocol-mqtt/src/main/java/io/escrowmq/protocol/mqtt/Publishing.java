@@ -8,6 +8,7 @@ import io.escrowmq.protocol.mqtt.wire.PacketWriter;
 import io.escrowmq.protocol.mqtt.wire.Reason;
 import io.escrowmq.protocol.mqtt.wire.Version;
 import io.escrowmq.protocol.mqtt.wire.Violation;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import java.util.ArrayDeque;
@@ -49,7 +50,7 @@ final class Publishing {
   }
 
   boolean hasRoom() {
-    return unanswered.size() < WINDOW && !node.requests().isClosed();
+    return unanswered.size() < WINDOW && !node.traffic().requests().isClosed();
   }
 
   /** Then the connection ends as soon as those before it are answered. */
@@ -96,7 +97,7 @@ final class Publishing {
    * the connection ends, and the client sends it again. On any thread.
    */
   private CompletionStage<byte[]> refused(String path, int qos, int id, BrokerException refusal) {
-    node.counters().count(MqttNode.Event.MESSAGES_REFUSED);
+    node.traffic().count(TrafficMetric.MESSAGES_REFUSED_TOTAL);
     if (!Refusals.isFinal(refusal)) {
       return CompletableFuture.failedFuture(refusal);
     }
@@ -120,7 +121,7 @@ final class Publishing {
   private void await(CompletionStage<byte[]> answer) {
     CompletableFuture<byte[]> future = answer.toCompletableFuture();
     unanswered.add(future);
-    node.requests().began();
+    node.traffic().requests().began();
     var _ =
         future.whenComplete((_, failure) -> {
           if (failure != null) {
@@ -129,7 +130,7 @@ final class Publishing {
           if (!scheduled.getAndSet(true)) {
             connection.soon(this::answer);
           }
-          node.requests().ended();
+          node.traffic().requests().ended();
         });
   }
 

@@ -1,30 +1,36 @@
 package io.escrowmq.protocol.mqtt;
 
 import io.escrowmq.protocol.mqtt.relay.Relay;
+import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The listener of a cluster's server: it passes every connection on. Thread-safe. */
-record RelayServer(Listener listener, Relay relay) implements ProtocolServer {
+record RelayServer(TcpListener listener, Relay relay) implements ProtocolServer {
 
+  private static final Logger LOG = LoggerFactory.getLogger(RelayServer.class);
   private static final Duration FOLLOW = Duration.ofSeconds(1);
 
   static RelayServer start(MqttSettings settings, ProtocolContext context, DeviceCluster cluster) {
-    Listener listener = new Listener(settings, false);
+    TcpListener listener = new TcpListener(settings.listener(false), LOG);
     try {
       Relay relay =
           new Relay(
               MqttProtocolProvider.ID,
               cluster,
-              listener.threads.blocking(),
+              listener.threads().blocking(),
               settings.limits().connect());
-      listener.bind(context, relay::pass);
-      listener.threads.everyBlocking(FOLLOW, relay::follow);
-      listener.accept(", and passes connections on to the first broker");
+      int port =
+          listener.bind(MqttProtocolProvider.ID, "port", settings.port().number(), relay::pass);
+      listener.advertise(context, port);
+      listener.threads().everyBlocking(FOLLOW, relay::follow);
+      listener.startAccepting("MQTT", ", and passes connections on to the first broker");
       return new RelayServer(listener, relay);
     } catch (RuntimeException e) {
       listener.close();

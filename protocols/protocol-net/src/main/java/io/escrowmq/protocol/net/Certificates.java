@@ -56,6 +56,11 @@ public final class Certificates {
         .build();
   }
 
+  /** Calls {@link #refresh} at the configured reload interval. */
+  public void scheduleRefresh(ListenerThreads threads) {
+    threads.everyBlocking(files.reloadInterval(), this::refresh);
+  }
+
   /** For connections that begin now. */
   public SslContext current() {
     return contexts.current();

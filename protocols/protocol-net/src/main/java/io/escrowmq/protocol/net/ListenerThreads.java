@@ -30,12 +30,11 @@ public final class ListenerThreads implements AutoCloseable {
    * Threads that do nothing yet.
    *
    * @param protocol what they are called after
-   * @param task what the protocol calls that which may block, for example {@code request}
    */
-  public ListenerThreads(int eventLoops, String protocol, String task) {
+  ListenerThreads(int eventLoops, String protocol) {
     this.blocking =
         Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name(protocol + "-" + task + "-", 0).factory());
+            Thread.ofVirtual().name(protocol + "-request-", 0).factory());
     this.loops =
         new MultiThreadIoEventLoopGroup(
             eventLoops,
@@ -44,7 +43,7 @@ public final class ListenerThreads implements AutoCloseable {
   }
 
   /** A socket to listen with, for these event loops. */
-  public static ServerChannel newListener() {
+  static ServerChannel newListener() {
     return Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
   }
 
@@ -59,7 +58,7 @@ public final class ListenerThreads implements AutoCloseable {
   }
 
   /** What peers do wrong, told in lines of a log. */
-  public PeerFaults faults(Consumer<String> log) {
+  PeerFaults faults(Consumer<String> log) {
     return new PeerFaults(log, this::atPeriodEnd);
   }
 

@@ -99,6 +99,11 @@ public record PortSettings(
     return tls(options) == TlsMode.ENFORCED;
   }
 
+  /** The TLS mode as a suffix for a log line; empty without TLS. */
+  public String describeTls() {
+    return certificate.isEmpty() ? "" : plain ? ", with and without TLS" : ", with TLS";
+  }
+
   /**
    * What web pages may do at this port.
    *

@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.protocol.remoting.Signatures.Signer;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
@@ -67,7 +68,7 @@ final class Admission {
   }
 
   private void report(String refusal) {
-    node.traffic().count(Traffic.Event.ACCESS_DENIED);
+    node.traffic().count(TrafficMetric.ACCESS_DENIED_TOTAL);
     node.faults().report(PeerFaults.Kind.ACCESS, from, refusal);
   }
 

@@ -2,6 +2,7 @@ package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.net.Farewell;
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.protocol.remoting.request.RemotingRequest;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Pull;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Unread;
@@ -115,7 +116,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     if (!channel.isActive() || !channel.isWritable()) {
       return false;
     }
-    node.traffic().count(Traffic.Event.PUSHES);
+    node.traffic().count(TrafficMetric.PUSHES_TOTAL);
     Outbox.Outbound frame = node.pushFrames().frame(push, peer.encoding());
     if (push instanceof ServerPush.MembersChanged) {
       // Behind the answer to a heartbeat that is under way: before it the client is not ready.
@@ -130,7 +131,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   CompletableFuture<Questions.Reply> ask(
       int code, Map<String, String> fields, List<ByteBuffer> body, Duration patience) {
     Questions.Asked asked = questions.ask(code, fields, body, peer.encoding(), patience);
-    node.traffic().count(Traffic.Event.PUSHES);
+    node.traffic().count(TrafficMetric.PUSHES_TOTAL);
     outbox.add(asked.frame());
     return asked.reply();
   }
@@ -232,7 +233,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
         return;
       }
       learn(command);
-      node.traffic().count(Traffic.Event.REQUESTS);
+      node.traffic().count(TrafficMetric.REQUESTS_TOTAL);
       Optional<Answer> stranger = admission.authenticate(command, frame.body().nioBuffer());
       if (stranger.isPresent()) {
         refuseStranger(command, stranger.get());
@@ -250,14 +251,14 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
 
   /** The refusal of a request that nobody here knows. */
   Answer unsupported(int code) {
-    node.traffic().count(Traffic.Event.REQUESTS_REFUSED);
+    node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
     return Answer.refusal(
         ResponseCodes.REQUEST_CODE_NOT_SUPPORTED,
         "request type " + code + " not supported by this server");
   }
 
   private void malformed(RemotingCommand command, ProtocolException e) {
-    node.traffic().count(Traffic.Event.FRAMES_MALFORMED);
+    node.traffic().count(TrafficMetric.FRAMES_MALFORMED_TOTAL);
     send(command, Refusals.of(command, e));
   }
 
@@ -278,9 +279,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
 
   /** A request that was not read; of an answer nobody is told. */
   private void dropped(RemotingCommand command, RemotingFrame.Refusal refusal) {
-    node.traffic().count(Traffic.Event.FRAMES_DROPPED);
+    node.traffic().count(TrafficMetric.FRAMES_DROPPED_TOTAL);
     if (!command.response()) {
-      node.traffic().count(Traffic.Event.REQUESTS_REFUSED);
+      node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
       send(command, Refusals.of(refusal));
     }
   }
@@ -296,7 +297,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
 
   /** Refuses somebody unknown; who does not even read that is cut off. */
   private void refuseStranger(RemotingCommand command, Answer refusal) {
-    node.traffic().count(Traffic.Event.REQUESTS_REFUSED);
+    node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
     send(command, refusal);
     if (!known() && outbox.drainIfLong() && !channel.isWritable()) {
       node.faults()
@@ -311,7 +312,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private void accept(RemotingCommand command, RemotingRequest request, int bodyBytes) {
     boolean pull = mayWait(command, request);
     if (pull && !unanswered.takesPull()) {
-      node.traffic().count(Traffic.Event.REQUESTS_REFUSED);
+      node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
       send(
           command,
           Answer.refusal(
@@ -321,9 +322,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       return;
     }
     begin(pull, bodyBytes);
-    if (node.traffic().draining()) {
+    if (node.traffic().requests().isClosed()) {
       // Asked after the request was counted, so that a drain either waits for it or refuses it.
-      node.traffic().count(Traffic.Event.REQUESTS_REFUSED);
+      node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
       answer(command, SHUTTING_DOWN, null);
       end(pull, bodyBytes);
       return;
@@ -357,10 +358,10 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private void begin(boolean pull, int bodyBytes) {
     if (pull) {
       unanswered.pullBegan();
-      node.traffic().pullBegan();
+      node.traffic().add(TrafficMetric.PULLS_WAITING, 1);
       return;
     }
-    node.traffic().requestBegan();
+    node.traffic().requests().began();
     unanswered.requestBegan(bodyBytes);
     if (unanswered.full()) {
       updateReading();
@@ -371,7 +372,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       RemotingCommand command, @Nullable Answer given, @Nullable Throwable failure) {
     Answer answer = given;
     if (failure != null || answer == null) {
-      node.traffic().count(Traffic.Event.REQUESTS_FAILED);
+      node.traffic().count(TrafficMetric.REQUESTS_FAILED_TOTAL);
       answer =
           Refusals.of(command, failure == null ? new IllegalStateException("no answer") : failure);
     }
@@ -381,14 +382,14 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private void end(boolean pull, int bodyBytes) {
     if (pull) {
       unanswered.pullEnded();
-      node.traffic().pullEnded();
+      node.traffic().add(TrafficMetric.PULLS_WAITING, -1);
       return;
     }
     unanswered.requestEnded(bodyBytes);
     if (paused) {
       outbox.wake();
     }
-    node.traffic().requestEnded();
+    node.traffic().requests().ended();
   }
 
   private void send(RemotingCommand request, Answer answer) {
@@ -424,7 +425,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     if (read == paused) {
       paused = !read;
       if (paused) {
-        node.traffic().count(Traffic.Event.READING_PAUSES);
+        node.traffic().count(TrafficMetric.READING_PAUSES_TOTAL);
       }
       channel.config().setAutoRead(read);
       if (paused && !unanswered.full()) {
@@ -457,7 +458,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof IdleStateEvent) {
-      node.traffic().count(Traffic.Event.CONNECTIONS_IDLE_CLOSED);
+      node.traffic().count(TrafficMetric.CONNECTIONS_IDLE_CLOSED_TOTAL);
       var _ = context.close();
       return;
     }
@@ -475,7 +476,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
     switch (reason) {
       case ProtocolException malformed -> {
-        node.traffic().count(Traffic.Event.FRAMES_MALFORMED);
+        node.traffic().count(TrafficMetric.FRAMES_MALFORMED_TOTAL);
         node.faults().report(PeerFaults.Kind.MALFORMED, remoteAddress, malformed.getMessage());
       }
       case SSLException broken ->

@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.protocol.remoting.request.RequestParser;
 import io.escrowmq.protocol.remoting.settings.RemotingSettings;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -17,6 +18,6 @@ record RemotingNode(
     RequestParser parser,
     RequestDispatcher dispatcher,
     PushFrames pushFrames,
-    Traffic traffic,
+    TrafficMetrics traffic,
     PeerFaults faults,
     Executor blocking) {}

@@ -1,39 +1,28 @@
 package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.net.Certificates;
-import io.escrowmq.protocol.net.ConnectionLimits;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.ListenerThreads;
-import io.escrowmq.protocol.net.PeerFaults;
+import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.protocol.net.TlsDetector;
+import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.protocol.net.UnsentAnswers;
 import io.escrowmq.protocol.remoting.request.RequestParser;
 import io.escrowmq.protocol.remoting.settings.RemotingSettings;
 import io.escrowmq.protocol.remoting.wire.FrameDecoder;
-import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,49 +33,38 @@ final class RemotingServer implements ProtocolServer {
   private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
   private static final int VIP_DISTANCE = 2;
 
-  /** So long a connection that ends stays open for a peer that has not read all answers. */
-  static final Duration LAST_BYTES = ListenerThreads.LAST_BYTES;
-
   private static final WriteBufferWaterMark STRANGER =
       new WriteBufferWaterMark(32 * 1024, 64 * 1024);
 
   private final RemotingNode node;
-  private final ConnectionLimits gate;
   private final FrameMemory.Part frames;
-  private final UnsentAnswers unsent;
   private final @Nullable Certificates tls;
-  private final ListenerThreads threads;
-  private final ChannelGroup listeners = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final Map<String, Channel> roles = new ConcurrentHashMap<>();
-  private final AtomicBoolean closed = new AtomicBoolean();
+  private final TcpListener listener;
+  private final UnsentAnswers unsent;
 
-  private RemotingServer(
-      RemotingSettings settings,
-      ProtocolContext context,
-      FrameMemory memory,
-      @Nullable Certificates tls) {
-    this.tls = tls;
+  private RemotingServer(RemotingSettings settings, ProtocolContext context, FrameMemory memory) {
+    this.tls =
+        settings
+            .tls()
+            .map(it -> new Certificates(it.files(), UnaryOperator.identity()))
+            .orElse(null);
     this.frames = memory.part(settings.limits().unfinishedBytes());
-    this.threads =
-        new ListenerThreads(settings.eventLoops(), RemotingProtocolProvider.ID, "request");
-    Traffic traffic = new Traffic();
-    PeerFaults faults = threads.faults(LOG::info);
-    this.gate =
-        new ConnectionLimits(
-            settings.limits().connections(),
-            settings.limits().connectionsPerAddress(),
-            faults,
-            () -> traffic.count(Traffic.Event.CONNECTIONS_REFUSED),
-            RemotingSettings.PREFIX);
+    this.listener =
+        new TcpListener(
+            new TcpListener.ListenerConfig(
+                RemotingProtocolProvider.ID,
+                settings.bindAddress(),
+                settings.advertisedAddress(),
+                settings.eventLoops(),
+                settings.limits().connections(),
+                settings.limits().connectionsPerAddress()),
+            LOG);
     this.unsent =
-        new UnsentAnswers(
-            connections,
+        listener.limitUnsentBytes(
+            listener.connections(),
             RemotingServer::unsent,
             new UnsentAnswers.Bound(
-                settings.limits().unsentBytes(), RemotingSettings.PREFIX + ".max-unsent-size"),
-            () -> traffic.count(Traffic.Event.CONNECTIONS_UNREAD_CLOSED),
-            faults);
+                settings.limits().unsentBytes(), RemotingSettings.PREFIX + ".max-unsent-size"));
     this.node =
         new RemotingNode(
             settings,
@@ -98,9 +76,9 @@ final class RemotingServer implements ProtocolServer {
                 context.time(),
                 settings.limits().subscriptions()),
             new PushFrames(context.services()),
-            traffic,
-            faults,
-            threads.blocking());
+            listener.traffic(),
+            listener.faults(),
+            listener.threads().blocking());
   }
 
   private static long unsent(Channel connection) {
@@ -110,58 +88,32 @@ final class RemotingServer implements ProtocolServer {
 
   static RemotingServer start(
       RemotingSettings settings, ProtocolContext context, FrameMemory memory) {
-    RemotingServer server =
-        new RemotingServer(
-            settings,
-            context,
-            memory,
-            settings
-                .tls()
-                .map(tls -> new Certificates(tls.files(), UnaryOperator.identity()))
-                .orElse(null));
-    try {
-      server.listen(context);
-      return server;
-    } catch (RuntimeException e) {
-      server.close();
-      throw e;
-    }
+    return TcpListener.start(
+        new RemotingServer(settings, context, memory), it -> it.listen(context));
   }
 
   private void listen(ProtocolContext context) {
     RemotingSettings settings = node.settings();
     // Bound first and told to the broker before the name server gives the address away.
     if (settings.port() != RemotingSettings.NO_LISTENER) {
-      int port = port(bind("remoting", settings.port()));
-      context.advertise().accept(AdvertisedAddress.ofListener(settings.advertisedAddress(), port));
+      listener.advertise(
+          context, listener.bind("remoting", "port", settings.port(), this::connect));
       if (settings.vipPort() && settings.port() > VIP_DISTANCE) {
         bindVip(settings.port() - VIP_DISTANCE);
       }
     }
     if (settings.nameServerPort() != RemotingSettings.NO_LISTENER) {
-      bind("nameServer", settings.nameServerPort());
+      listener.bind("nameServer", "name-server-port", settings.nameServerPort(), this::connect);
     }
-    Certificates shown = tls;
-    if (shown != null) {
-      settings
-          .tls()
-          .ifPresent(it -> threads.everyBlocking(it.files().reloadInterval(), shown::refresh));
+    if (tls != null) {
+      tls.scheduleRefresh(listener.threads());
     }
-    threads.every(UnsentAnswers.ROUND, unsent::look);
-    listeners.forEach(listener -> listener.config().setAutoRead(true));
-    LOG.info(
-        "RocketMQ remoting listens on {}{}",
-        endpoints(),
-        tls == null ? "" : ", TLS on the same ports");
-  }
-
-  private static int port(Channel listener) {
-    return ((InetSocketAddress) listener.localAddress()).getPort();
+    listener.startAccepting("RocketMQ remoting", tls == null ? "" : ", TLS on the same ports");
   }
 
   private void bindVip(int port) {
     try {
-      bind("remotingVip", port);
+      listener.bind("remotingVip", "port", port, this::connect);
     } catch (BrokerException e) {
       // Only clients of before 4.6 use it, so its absence must not keep the server from starting.
       LOG.warn(
@@ -170,59 +122,16 @@ final class RemotingServer implements ProtocolServer {
     }
   }
 
-  private Channel bind(String role, int port) {
-    String host = node.settings().bindAddress();
-    ChannelFuture bound = bootstrap().bind(host, port).awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      throw new BrokerException(
-          ErrorCode.ADDRESS_IN_USE,
-          "cannot listen on %s:%s (%s): %s".formatted(host, port, role, bound.cause().getMessage()),
-          "Stop what uses the port, or choose another with escrowmq.remoting."
-              + (role.equals("nameServer") ? "name-server-port" : "port")
-              + " (0 picks a free one)",
-          bound.cause());
-    }
-    listeners.add(bound.channel());
-    roles.put(role, bound.channel());
-    return bound.channel();
-  }
-
-  private ServerBootstrap bootstrap() {
-    // Who signed nothing yet may leave few answers unread.
-    WriteBufferWaterMark unsent =
-        node.services().authority().enforced() ? STRANGER : node.settings().limits().outbound();
-    return new ServerBootstrap()
-        .group(threads.loops())
-        .channelFactory(ListenerThreads::newListener)
-        .option(ChannelOption.SO_BACKLOG, 1024)
-        .option(ChannelOption.SO_REUSEADDR, true)
-        .option(ChannelOption.AUTO_READ, false)
-        .childOption(ChannelOption.TCP_NODELAY, true)
-        .childOption(ChannelOption.SO_KEEPALIVE, true)
-        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, unsent)
-        .childHandler(
-            new ChannelInitializer<>() {
-              @Override
-              protected void initChannel(Channel channel) {
-                connect(channel);
-              }
-            });
-  }
-
   private void connect(Channel channel) {
     RemotingSettings settings = node.settings();
-    if (channel.remoteAddress() == null) {
-      // Reset by the peer before it was accepted.
-      var _ = channel.close();
-      return;
-    }
-    connections.add(channel);
+    // Who signed nothing yet may leave few answers unread.
+    boolean enforced = node.services().authority().enforced();
+    channel.config().setWriteBufferWaterMark(enforced ? STRANGER : settings.limits().outbound());
     long idleMs = settings.limits().idle().toMillis();
     RemotingConnection connection = new RemotingConnection(channel, node);
     InetAddress from = connection.remoteAddress().getAddress();
     channel
         .pipeline()
-        .addLast("limits", gate)
         .addLast("idle", new IdleStateHandler(0, 0, idleMs, TimeUnit.MILLISECONDS))
         .addLast(
             "tls-detector",
@@ -238,43 +147,43 @@ final class RemotingServer implements ProtocolServer {
 
   @Override
   public Map<String, InetSocketAddress> endpoints() {
-    Map<String, InetSocketAddress> listening = new TreeMap<>();
-    roles.forEach((role, channel) -> {
-      if (channel.localAddress() instanceof InetSocketAddress address && channel.isActive()) {
-        listening.put(role, address);
-      }
-    });
-    return listening;
+    return listener.endpoints();
   }
 
   @Override
   public Map<String, Long> statistics() {
-    return node.traffic().statistics(gate.connections(), frames.heldBytes(), unsent.heldBytes());
+    Map<String, Long> statistics =
+        listener.statistics(
+            TrafficMetric.PULLS_WAITING,
+            TrafficMetric.CONNECTIONS_IDLE_CLOSED_TOTAL,
+            TrafficMetric.CONNECTIONS_UNREAD_CLOSED_TOTAL,
+            TrafficMetric.FRAMES_MALFORMED_TOTAL,
+            TrafficMetric.FRAMES_DROPPED_TOTAL,
+            TrafficMetric.REQUESTS_TOTAL,
+            TrafficMetric.REQUESTS_FAILED_TOTAL,
+            TrafficMetric.REQUESTS_REFUSED_TOTAL,
+            TrafficMetric.ACCESS_DENIED_TOTAL,
+            TrafficMetric.PUSHES_TOTAL,
+            TrafficMetric.READING_PAUSES_TOTAL);
+    statistics.put("frames-unfinished-bytes", frames.heldBytes());
+    statistics.put("answers-unsent-bytes", unsent.heldBytes());
+    statistics.put("requests-in-flight", node.traffic().requests().count());
+    return statistics;
   }
 
   @Override
   public void drain(Duration atMost) {
-    listeners.close().awaitUninterruptibly();
-    try {
-      if (!node.traffic().drain(atMost)) {
-        LOG.warn("Requests were still unanswered after {} ms of draining", atMost.toMillis());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    listener.drain(atMost);
   }
 
   @Override
-  public void close() {
-    if (!closed.compareAndSet(false, true)) {
-      return;
-    }
-    listeners.close().awaitUninterruptibly();
+  public synchronized void close() {
+    listener.stopAccepting();
     // Peers close once they have read all answers; what one does not take in time is dropped.
+    ChannelGroup connections = listener.connections();
     connections.forEach(RemotingServer::leave);
-    connections.newCloseFuture().awaitUninterruptibly(LAST_BYTES.toMillis());
-    connections.close().awaitUninterruptibly();
-    threads.close();
+    connections.newCloseFuture().awaitUninterruptibly(ListenerThreads.LAST_BYTES.toMillis());
+    listener.close();
   }
 
   private static void leave(Channel channel) {

@@ -3,6 +3,7 @@ package io.escrowmq.protocol.remoting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.protocol.net.ListenerThreads;
 import io.escrowmq.protocol.remoting.wire.FrameDecoder;
 import io.escrowmq.protocol.remoting.wire.FrameLimits;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
@@ -57,7 +58,7 @@ final class ShutdownTest {
       client.close();
       assertThat(closing.join(GRACE)).isTrue();
       assertThat(sender.join(GRACE)).isTrue();
-      boolean tooLate = took.compareTo(RemotingServer.LAST_BYTES) > 0;
+      boolean tooLate = took.compareTo(ListenerThreads.LAST_BYTES) > 0;
       if (tooLate && !answered.equals(carriedOut(fixture.broker))) {
         return false;
       }

@@ -1,0 +1,252 @@
+package io.escrowmq.protocol.net;
+
+import io.escrowmq.spi.protocol.AdvertisedAddress;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.ProtocolServer;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+
+/**
+ * The ports, threads, connections and metrics of a protocol over TCP. A protocol binds its ports,
+ * calls {@link #startAccepting}, and finally calls {@link #drain} and {@link #close}. Thread-safe.
+ */
+public final class TcpListener implements AutoCloseable {
+
+  private static final int BACKLOG = 4096;
+
+  private final ListenerConfig config;
+  private final Logger log;
+  private final ListenerThreads threads;
+  private final PeerFaults faults;
+  private final ConnectionLimits limits;
+  private final TrafficMetrics traffic = new TrafficMetrics();
+  private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final Map<String, Channel> portsByRole = new ConcurrentHashMap<>();
+
+  /**
+   * The settings that all protocols have.
+   *
+   * @param protocol the protocol's id, which names its threads and settings
+   */
+  public record ListenerConfig(
+      String protocol,
+      String bindAddress,
+      String advertisedAddress,
+      int eventLoops,
+      int maxConnections,
+      int maxConnectionsPerAddress) {}
+
+  /** Creates a listener without ports, which writes to the protocol's logger. */
+  public TcpListener(ListenerConfig config, Logger log) {
+    this.config = config;
+    this.log = log;
+    this.threads = new ListenerThreads(config.eventLoops(), config.protocol());
+    this.faults = threads.faults(log::info);
+    this.limits =
+        new ConnectionLimits(
+            config.maxConnections(),
+            config.maxConnectionsPerAddress(),
+            faults,
+            () -> traffic.count(TrafficMetric.CONNECTIONS_REFUSED_TOTAL),
+            "escrowmq." + config.protocol());
+  }
+
+  /** Runs the start-up steps of a server, and closes the server if a step fails. */
+  public static <S extends ProtocolServer> S start(S server, Consumer<S> steps) {
+    try {
+      steps.accept(server);
+      return server;
+    } catch (RuntimeException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  public ListenerThreads threads() {
+    return threads;
+  }
+
+  public PeerFaults faults() {
+    return faults;
+  }
+
+  public TrafficMetrics traffic() {
+    return traffic;
+  }
+
+  /** The open connections of the ports that were bound with {@link #bind}. */
+  public ChannelGroup connections() {
+    return connections;
+  }
+
+  /**
+   * Binds a port, but does not accept connections yet.
+   *
+   * @param role the port's key in {@link #endpoints}
+   * @param setting the name of the port's setting, for the error message
+   * @param initializer adds the protocol's handlers to a new connection, on its event loop
+   * @return the port number, which the system chooses if {@code port} is 0
+   * @throws BrokerException with {@link ErrorCode#ADDRESS_IN_USE} if the port cannot be bound
+   */
+  public int bind(String role, String setting, int port, Consumer<Channel> initializer) {
+    return bind(role, setting, port, bootstrap(initializer));
+  }
+
+  private int bind(String role, String setting, int port, ServerBootstrap bootstrap) {
+    String host = config.bindAddress();
+    ChannelFuture bound = bootstrap.bind(host, port).awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new BrokerException(
+          ErrorCode.ADDRESS_IN_USE,
+          "cannot listen on %s:%s (%s): %s".formatted(host, port, role, bound.cause().getMessage()),
+          "Stop the process that uses the port, or set escrowmq.%s.%s (0 picks a free port)"
+              .formatted(config.protocol(), setting),
+          bound.cause());
+    }
+    portsByRole.put(role, bound.channel());
+    return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+  }
+
+  /**
+   * Like {@link #bind}, for a library that registers and closes connections itself. The acceptor
+   * receives each connection before the connection has an event loop.
+   */
+  public int bindUnregistered(String role, String setting, int port, Consumer<Channel> acceptor) {
+    ChannelHandler interceptor =
+        new ChannelInboundHandlerAdapter() {
+          @Override
+          public void channelRead(ChannelHandlerContext context, Object accepted) {
+            Channel connection = (Channel) accepted;
+            if (connection.remoteAddress() == null) {
+              // Reset by the peer before it was accepted.
+              connection.unsafe().closeForcibly();
+              return;
+            }
+            connection.pipeline().addLast("limits", limits);
+            acceptor.accept(connection);
+          }
+        };
+    return bind(role, setting, port, bootstrap(_ -> {}).handler(interceptor));
+  }
+
+  private ServerBootstrap bootstrap(Consumer<Channel> initializer) {
+    return new ServerBootstrap()
+        .group(threads.loops())
+        .channelFactory(ListenerThreads::newListener)
+        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .option(ChannelOption.AUTO_READ, false)
+        .childOption(ChannelOption.TCP_NODELAY, true)
+        .childOption(ChannelOption.SO_KEEPALIVE, true)
+        .childHandler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel connection) {
+                if (connection.remoteAddress() == null) {
+                  // Reset by the peer before it was accepted.
+                  var _ = connection.close();
+                  return;
+                }
+                connection.pipeline().addLast("limits", limits);
+                initializer.accept(connection);
+                connections.add(connection);
+              }
+            });
+  }
+
+  /** Reports to the broker the address at which clients reach the given port. */
+  public void advertise(ProtocolContext context, int port) {
+    context.advertise().accept(AdvertisedAddress.ofListener(config.advertisedAddress(), port));
+  }
+
+  /**
+   * Periodically closes connections while their unread responses together exceed the bound.
+   *
+   * @param unsentBytes returns the unread bytes of one of the given connections
+   */
+  public UnsentAnswers limitUnsentBytes(
+      Iterable<Channel> watched, ToLongFunction<Channel> unsentBytes, UnsentAnswers.Bound bound) {
+    Runnable closed = () -> traffic.count(TrafficMetric.CONNECTIONS_UNREAD_CLOSED_TOTAL);
+    UnsentAnswers unsent = new UnsentAnswers(watched, unsentBytes, bound, closed, faults);
+    threads.every(UnsentAnswers.ROUND, unsent::look);
+    return unsent;
+  }
+
+  /** Starts to accept connections on all ports, and logs the protocol's name and the details. */
+  public void startAccepting(String name, String details) {
+    portsByRole.values().forEach(port -> port.config().setAutoRead(true));
+    Map<String, InetSocketAddress> all = endpoints();
+    Object addresses = all.size() == 1 ? all.values().iterator().next() : all;
+    log.info("{} listens on {}{}", name, addresses, details);
+  }
+
+  /** The addresses of the open ports, by role. */
+  public Map<String, InetSocketAddress> endpoints() {
+    Map<String, InetSocketAddress> endpoints = new TreeMap<>();
+    portsByRole.forEach((role, port) -> {
+      if (port.isActive() && port.localAddress() instanceof InetSocketAddress address) {
+        endpoints.put(role, address);
+      }
+    });
+    return endpoints;
+  }
+
+  /** The given metrics and the numbers of open and refused connections, in a modifiable map. */
+  public Map<String, Long> statistics(TrafficMetric... metrics) {
+    Map<String, Long> statistics = traffic.statistics(metrics);
+    statistics.put("connections", (long) limits.connections());
+    statistics.putAll(traffic.statistics(TrafficMetric.CONNECTIONS_REFUSED_TOTAL));
+    return statistics;
+  }
+
+  /** Closes the ports, and admits no further requests on open connections. Idempotent. */
+  public void stopAccepting() {
+    for (Channel port : portsByRole.values()) {
+      if (port.isOpen()) {
+        var _ = port.close().awaitUninterruptibly();
+      }
+    }
+    traffic.requests().close();
+  }
+
+  /** Stops accepting, and waits until all requests are answered or the timeout has expired. */
+  public void drain(Duration timeout) {
+    stopAccepting();
+    try {
+      if (!traffic.requests().awaitNone(timeout)) {
+        log.warn("Requests were still unanswered after {} ms of draining", timeout.toMillis());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Closes the ports and the connections, and stops the threads. Idempotent. */
+  @Override
+  public synchronized void close() {
+    if (!threads.loops().isShuttingDown()) {
+      stopAccepting();
+      var _ = connections.close().awaitUninterruptibly(ListenerThreads.LAST_BYTES.toMillis());
+      threads.close();
+    }
+  }
+}

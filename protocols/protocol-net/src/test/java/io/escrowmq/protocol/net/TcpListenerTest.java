@@ -1,0 +1,70 @@
+package io.escrowmq.protocol.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.helpers.NOPLogger;
+
+final class TcpListenerTest {
+
+  private final TcpListener listener = listener();
+
+  private static TcpListener listener() {
+    return new TcpListener(
+        new TcpListener.ListenerConfig("sample", "127.0.0.1", "127.0.0.1", 1, 1, 1),
+        NOPLogger.NOP_LOGGER);
+  }
+
+  @AfterEach
+  void close() {
+    listener.close();
+  }
+
+  @Test
+  void aPortThatIsTakenNamesItsSetting() {
+    int port = listener.bind("main", "port", 0, _ -> {});
+
+    try (TcpListener second = listener()) {
+      assertThatThrownBy(() -> second.bind("admin", "admin-port", port, _ -> {}))
+          .isInstanceOfSatisfying(
+              BrokerException.class,
+              e -> {
+                assertThat(e.code()).isEqualTo(ErrorCode.ADDRESS_IN_USE);
+                assertThat(e.getMessage()).contains("127.0.0.1:" + port);
+                assertThat(e.remedy()).contains("escrowmq.sample.admin-port");
+              });
+    }
+  }
+
+  @Test
+  void aConnectionBeyondTheLimitIsClosedAndCounted() throws IOException {
+    int port = listener.bind("main", "port", 0, _ -> {});
+    listener.startAccepting("Sample", "");
+
+    try (Socket _ = new Socket("127.0.0.1", port);
+        Socket second = new Socket("127.0.0.1", port)) {
+      second.setSoTimeout(60_000);
+      assertThat(second.getInputStream().read()).isEqualTo(-1);
+      assertThat(listener.statistics()).containsEntry("connections-refused-total", 1L);
+    }
+  }
+
+  @Test
+  void drainingClosesAllPortsAndAdmitsNoRequests() {
+    listener.bind("main", "port", 0, _ -> {});
+    listener.bindUnregistered("other", "other-port", 0, _ -> {});
+    assertThat(listener.endpoints()).containsOnlyKeys("main", "other");
+
+    listener.drain(Duration.ZERO);
+
+    assertThat(listener.endpoints()).isEmpty();
+    assertThat(listener.traffic().requests().isClosed()).isTrue();
+  }
+}
