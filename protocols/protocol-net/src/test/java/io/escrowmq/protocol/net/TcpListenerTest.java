@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -48,8 +49,8 @@ final class TcpListenerTest {
     int port = listener.bind("main", "port", 0, _ -> {});
     listener.startAccepting("Sample", "");
 
-    try (Socket _ = new Socket("127.0.0.1", port);
-        Socket second = new Socket("127.0.0.1", port)) {
+    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port);
+        Socket second = new Socket(InetAddress.getLoopbackAddress(), port)) {
       second.setSoTimeout(60_000);
       assertThat(second.getInputStream().read()).isEqualTo(-1);
       assertThat(listener.statistics()).containsEntry("connections-refused-total", 1L);
