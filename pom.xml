@@ -23,30 +23,30 @@
     <module>kits/spi-storage-testkit</module>
     <module>kits/dev-mariadb</module>
     <module>kits/kept-checks</module>
-    <module>certificates</module>
-    <module>rocksdb-files</module>
+    <module>lib/certificates</module>
+    <module>lib/rocksdb-files</module>
     <module>storage-jdbc</module>
     <module>storage-commitlog</module>
     <module>storage-rocksdb</module>
     <module>storage-raft</module>
-    <module>stream-coordinator</module>
+    <module>lib/stream-coordinator</module>
     <module>tx-coordinator</module>
     <module>spi-protocol</module>
-    <module>saga-coordinator</module>
+    <module>core/saga-coordinator</module>
     <module>protocols/protocol-net</module>
     <module>protocols/protocol-remoting</module>
-    <module>mq-broker</module>
+    <module>core/mq-broker</module>
     <module>protocols/protocol-grpc</module>
-    <module>mq-node</module>
+    <module>core/mq-node</module>
     <module>kits/spi-protocol-testkit</module>
     <module>protocols/protocol-http</module>
     <module>kits/dev-mqtt</module>
     <module>protocols/device-topics</module>
     <module>protocols/protocol-mqtt</module>
     <module>protocols/protocol-coap</module>
-    <module>console</module>
-    <module>server-settings</module>
-    <module>command-line</module>
+    <module>tools/console</module>
+    <module>core/server-settings</module>
+    <module>tools/command-line</module>
     <module>mq-server</module>
     <module>tests/client-tests/client-5x</module>
     <module>tests/crash-tests</module>
@@ -60,24 +60,24 @@
     <module>tests/storage-jdbc-tests</module>
     <module>kits/server-process</module>
     <module>kits/dev-postgres</module>
-    <module>inbox</module>
-    <module>dev-rocketmq</module>
-    <module>client-light</module>
-    <module>client-java</module>
-    <module>saga</module>
-    <module>streams</module>
-    <module>spring</module>
-    <module>spring-boot-starter</module>
-    <module>spring-boot-3-starter</module>
-    <module>testing</module>
+    <module>clients/escrowmq-inbox</module>
+    <module>kits/dev-rocketmq</module>
+    <module>clients/escrowmq-light</module>
+    <module>clients/escrowmq-client</module>
+    <module>clients/escrowmq-saga</module>
+    <module>clients/escrowmq-streams</module>
+    <module>clients/escrowmq-spring</module>
+    <module>clients/escrowmq-spring-boot-starter</module>
+    <module>clients/escrowmq-spring-boot-3-starter</module>
+    <module>clients/escrowmq-test</module>
     <module>tests/client-tests/starter</module>
     <module>tests/client-tests/spring-boot-3</module>
-    <module>migration</module>
-    <module>storage-check</module>
-    <module>packaging</module>
-    <module>openmessaging/core</module>
-    <module>openmessaging/standard</module>
-    <module>openmessaging/pubsub</module>
+    <module>tools/migration</module>
+    <module>tools/storage-check</module>
+    <module>tools/packaging</module>
+    <module>clients/escrowmq-openmessaging-core</module>
+    <module>clients/escrowmq-openmessaging</module>
+    <module>clients/escrowmq-openmessaging-pubsub</module>
     <module>samples/openmessaging</module>
     <module>samples/demo</module>
     <module>samples/bank-transfer</module>
@@ -914,7 +914,7 @@
       <!-- What applications use, as a repository wants it: with sources and Javadoc (./mq install). -->
       <id>applications</id>
       <modules>
-        <module>bom</module>
+        <module>clients/escrowmq-bom</module>
       </modules>
       <build>
         <plugins>

@@ -89,7 +89,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${project.basedir}/../../mq-server/target/mq-server.jar</escrowmq.server.jar>
+            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
             <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
             <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
           </systemPropertyVariables>

@@ -123,7 +123,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${project.basedir}/../../mq-server/target/mq-server.jar</escrowmq.server.jar>
+            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -20,7 +20,7 @@
     <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
     <netty.version>4.1.130.Final</netty.version>
     <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
-    <escrowmq.server.jar>${project.basedir}/../../mq-server/target/mq-server.jar</escrowmq.server.jar>
+    <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
     <!-- For StoreWriter: a PostgreSQL of the release that pg_dump has; without it one is started. -->
     <stores.postgres />
     <stores.version>next</stores.version>

@@ -160,8 +160,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${project.basedir}/../../mq-server/target/mq-server.jar</escrowmq.server.jar>
-            <escrowmq.dev.rocketmq>${project.basedir}/../../dev-rocketmq/target/lib</escrowmq.dev.rocketmq>
+            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
+            <escrowmq.dev.rocketmq>${maven.multiModuleProjectDirectory}/kits/dev-rocketmq/target/lib</escrowmq.dev.rocketmq>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -146,7 +146,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${project.basedir}/../../../mq-server/target/mq-server.jar</escrowmq.server.jar>
+            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
             <escrowmq.test.address>${escrowmq.test.address}</escrowmq.test.address>
             <escrowmq.test.settings>${escrowmq.test.settings}</escrowmq.test.settings>
             <!-- The client's own log, its broadcast offsets, and how often it rebalances without being told to (default: 20 s). -->

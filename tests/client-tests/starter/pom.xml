@@ -233,7 +233,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${project.basedir}/../../../mq-server/target/mq-server.jar</escrowmq.server.jar>
+            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
             <!-- Milliseconds: by itself the official client gives a listener that starts its queues after a second. -->
             <rocketmq.client.rebalance.minInterval>20</rocketmq.client.rebalance.minInterval>
             <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>

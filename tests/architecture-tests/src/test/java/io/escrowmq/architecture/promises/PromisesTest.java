@@ -62,7 +62,7 @@ final class PromisesTest {
 
   /** In a source tree and in an installation. */
   @ParameterizedTest
-  @ValueSource(strings = {"mq", "packaging/src/main/dist/bin/mq"})
+  @ValueSource(strings = {"mq", "tools/packaging/src/main/dist/bin/mq"})
   void theScriptPassesEveryCommandOn(String script) throws IOException {
     String text = Files.readString(Path.of("..", "..", script));
     List<String> cases =

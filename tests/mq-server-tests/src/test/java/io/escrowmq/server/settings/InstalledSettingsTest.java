@@ -22,7 +22,7 @@ import org.springframework.core.env.StandardEnvironment;
 final class InstalledSettingsTest {
 
   private static final Path FILE =
-      Path.of("..", "..", "packaging", "src", "main", "dist", "conf", "escrowmq.yaml");
+      Path.of("..", "..", "tools", "packaging", "src", "main", "dist", "conf", "escrowmq.yaml");
 
   private static final String INTRODUCTION =
       """

@@ -1,0 +1,139 @@
+package io.escrowmq.commandline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.ParameterException;
+
+/** Every command that the server suggests is one. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class SuggestedCommandsTest {
+
+  private static final Path TREE = Path.of("..", "..");
+
+  /** What the script does itself, or with another program. */
+  private static final Set<String> OF_THE_SCRIPT =
+      Set.of("server", "migrate", "demo", "test", "install", "package", "bench");
+
+  private static final Pattern COMMENTS = Pattern.compile("(?s)/\\*.*?\\*/|//[^\n]*");
+  private static final Pattern JOINED = Pattern.compile("\"\\s*\\+\\s*\"");
+  private static final Pattern VALUES =
+      Pattern.compile("\"\\s*\\+\\s*[\\w.()]+\\s*(\\+\\s*\"|[;,)])");
+
+  /** From the name of the command to the end of the quotation, or of the sentence. */
+  private static final Pattern SUGGESTED = Pattern.compile("\\./mq ([^'\"`;,()]*[^'\"`;,(). ])");
+
+  private static final Pattern TEXT = Pattern.compile("\"([a-z][a-z-]* [^\"]*)\"");
+  private static final Pattern RUN_BOOK = Pattern.compile("`mq ([^`]*)`");
+
+  private static final Set<String> NO_PRODUCT = Set.of("src/test", "../samples", "../benchmarks");
+
+  private final CommandLine cli = new CommandLine(new Cli());
+  private Map<Path, String> sources = Map.of();
+
+  private static List<String> found(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(match -> match.group(1)).toList();
+  }
+
+  /** The texts of a source file, with a word where it puts in a value. */
+  private static String texts(Path source) throws IOException {
+    String code = COMMENTS.matcher(Files.readString(source)).replaceAll("");
+    String whole = JOINED.matcher(code).replaceAll("");
+    return VALUES.matcher(whole).replaceAll(match -> match.group(1).endsWith("\"") ? "X" : "X\"");
+  }
+
+  /** The texts of the product's sources. Most of the tree is what builds have made. */
+  private static Map<Path, String> textsBelow(Path folder) throws IOException {
+    Map<Path, String> all = new TreeMap<>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+      for (Path entry : entries) {
+        String name = entry.getFileName().toString();
+        if (name.endsWith(".java")) {
+          all.put(entry, texts(entry));
+        } else if (Files.isDirectory(entry)
+            && !name.startsWith(".")
+            && !NO_PRODUCT.contains(folder.getFileName() + "/" + name)
+            && !name.equals("target")) {
+          all.putAll(textsBelow(entry));
+        }
+      }
+    }
+    return all;
+  }
+
+  @BeforeAll
+  void read() throws IOException {
+    sources = textsBelow(TREE);
+  }
+
+  private List<String> wrong(Iterable<String> commands) {
+    List<String> wrong = new ArrayList<>();
+    for (String command : commands) {
+      String[] words = command.strip().split("\\s+", -1);
+      if (!OF_THE_SCRIPT.contains(words[0]) && !command.equals("X")) {
+        try {
+          cli.parseArgs(words);
+        } catch (ParameterException e) {
+          // One that lacks something is named and not written out.
+          if (!(e instanceof MissingParameterException)) {
+            wrong.add(command + ": " + e.getMessage());
+          }
+        }
+      }
+    }
+    return wrong;
+  }
+
+  @Test
+  void errorsAndLogLinesNameCommandsThatExist() {
+    Set<String> commands = new TreeSet<>();
+    sources.values().forEach(text -> commands.addAll(found(SUGGESTED, text)));
+    assertThat(commands).hasSizeGreaterThan(10).contains("cluster status");
+    assertThat(wrong(commands)).isEmpty();
+  }
+
+  /** Only that is replaced by what can be typed where the server runs. */
+  @Test
+  void commandsAreNamedWithTheirDotAndSlash() {
+    Pattern bare =
+        Pattern.compile(
+            "\"[^\"\n]*['( ](mq (%s) )".formatted(String.join("|", cli.getSubcommands().keySet())));
+    sources.forEach((file, text) -> assertThat(found(bare, text)).as(file.toString()).isEmpty());
+  }
+
+  @Test
+  void findingsNameCommandsThatExist() throws IOException {
+    Path source =
+        TREE.resolve("mq-server/src/main/java/io/escrowmq/server/overview/Inspection.java");
+    Set<String> known = cli.getSubcommands().keySet();
+    List<String> commands =
+        found(TEXT, texts(source)).stream()
+            .filter(text -> known.contains(text.substring(0, text.indexOf(' '))))
+            .toList();
+    assertThat(commands).hasSizeGreaterThan(4);
+    assertThat(wrong(commands)).isEmpty();
+  }
+
+  @Test
+  void theRunBookNamesCommandsThatExist() throws IOException {
+    List<String> commands =
+        found(RUN_BOOK, Files.readString(TREE.resolve("docs/operating/alerts.md")));
+    assertThat(commands).hasSizeGreaterThan(5);
+    assertThat(wrong(commands)).isEmpty();
+  }
+}

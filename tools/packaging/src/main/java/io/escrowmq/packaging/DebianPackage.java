@@ -1,0 +1,128 @@
+package io.escrowmq.packaging;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.vafer.jdeb.Console;
+import org.vafer.jdeb.DataProducer;
+import org.vafer.jdeb.DebMaker;
+import org.vafer.jdeb.PackagingException;
+import org.vafer.jdeb.mapping.Mapper;
+import org.vafer.jdeb.mapping.PermMapper;
+import org.vafer.jdeb.producers.DataProducerFile;
+import org.vafer.jdeb.producers.DataProducerLink;
+import org.vafer.jdeb.utils.MapVariableResolver;
+
+/** An installation as {@code .deb}: programs below /usr, settings in /etc, data in /var/lib. */
+final class DebianPackage {
+
+  private static final String HOME = "/usr/share/escrowmq";
+  private static final String SETTINGS = "/etc/escrowmq";
+  private static final String UNIT = "systemd/escrowmq.service";
+  private static final String DATA_DIR = "#escrowmq.data-dir: ./data";
+
+  private final Installation installation;
+  private final List<DataProducer> files = new ArrayList<>();
+  private final List<DataProducer> settings = new ArrayList<>();
+
+  private DebianPackage(Installation installation) {
+    this.installation = installation;
+  }
+
+  /** The version as Debian orders it: a snapshot comes before its release. */
+  static String version(SourceTree tree) {
+    return tree.version().replace("-", "~");
+  }
+
+  /** The scratch folder gets files that are different from those of the archive. */
+  static void write(Installation installation, Path scratch, Path target) throws IOException {
+    DebianPackage debian = new DebianPackage(installation);
+    Files.createDirectories(scratch);
+    debian.addFiles(scratch);
+    // Relative, so that they are right below any root.
+    debian.link("/usr/bin/mq", "../share/escrowmq/bin/mq");
+    debian.link(HOME + "/conf", "../../../etc/escrowmq");
+    debian.link(HOME + "/cache", "../../../var/cache/escrowmq");
+    debian.write(target);
+  }
+
+  private void addFiles(Path scratch) throws IOException {
+    for (Path path : installation.files()) {
+      Path source = installation.folder().resolve(path);
+      if (path.endsWith("escrowmq.yaml")) {
+        settings.add(file(ownDataDirectory(source, scratch), SETTINGS + "/escrowmq.yaml", "640"));
+      } else if (path.startsWith("conf")) {
+        settings.add(file(source, SETTINGS + "/" + Path.of("conf").relativize(path), "644"));
+      } else if (path.toString().equals(UNIT)) {
+        files.add(file(unit(source, scratch), "/usr/lib/systemd/system/escrowmq.service", "644"));
+      } else if (path.toString().equals("LICENSE")) {
+        files.add(file(source, "/usr/share/doc/escrowmq/copyright", "644"));
+      } else {
+        files.add(file(source, HOME + "/" + path, Installation.isProgram(path) ? "755" : "644"));
+      }
+    }
+    files.addAll(settings);
+  }
+
+  /** Settings that say where the package keeps data. */
+  private static Path ownDataDirectory(Path source, Path scratch) throws IOException {
+    String text = Files.readString(source);
+    if (!text.contains(DATA_DIR)) {
+      throw new IOException(source + " has no line '" + DATA_DIR + "'");
+    }
+    return Files.writeString(
+        scratch.resolve("escrowmq.yaml"),
+        text.replace(DATA_DIR, "escrowmq.data-dir: /var/lib/escrowmq"));
+  }
+
+  private static Path unit(Path source, Path scratch) throws IOException {
+    return Files.writeString(
+        scratch.resolve("escrowmq.service"),
+        Files.readString(source).replace("/opt/escrowmq", HOME));
+  }
+
+  private static DataProducer file(Path source, String place, String mode) {
+    Mapper rights = new PermMapper(0, 0, "root", "root", mode, "755", 0, null);
+    return new DataProducerFile(source.toFile(), place, null, null, new Mapper[] {rights});
+  }
+
+  private void link(String place, String target) {
+    files.add(new DataProducerLink(place, target, true, null, null, null));
+  }
+
+  private void write(Path target) throws IOException {
+    SourceTree tree = installation.tree();
+    File control = tree.folder().resolve("tools/packaging/src/main/deb").toFile();
+    DebMaker maker = new DebMaker(new Quiet(), files, settings);
+    maker.setDeb(target.toFile());
+    maker.setControl(control);
+    maker.setResolver(new MapVariableResolver(Map.of("version", version(tree))));
+    maker.setCompression("none"); // nearly all of it are jars, which are compressed
+    maker.setOutputTimestampMs(tree.time().toEpochMilli());
+    try {
+      maker.validate();
+      maker.makeDeb();
+    } catch (PackagingException e) {
+      throw new IOException("the Debian package cannot be written: " + e.getMessage(), e);
+    }
+  }
+
+  /** The library tells of every file; only what is wrong is of interest. */
+  private static final class Quiet implements Console {
+
+    @Override
+    public void debug(String message) {}
+
+    @Override
+    public void info(String message) {}
+
+    @Override
+    public void warn(String message) {
+      System.err.println(message);
+    }
+  }
+}
