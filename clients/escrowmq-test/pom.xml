@@ -58,10 +58,6 @@
       <artifactId>spring-test</artifactId>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
   </dependencies>
 
   <profiles>

@@ -13,11 +13,4 @@
   <artifactId>dev-mqtt</artifactId>
   <name>EscrowMQ :: dev-mqtt</name>
   <description>An MQTT client for tests and measurements, which says and shows every byte.</description>
-
-  <dependencies>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-  </dependencies>
 </project>

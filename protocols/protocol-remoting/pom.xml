@@ -15,7 +15,7 @@
   <description>The RocketMQ remoting protocol (clients 4.x and 5.x) as an adapter over the protocol SPI.</description>
 
   <properties>
-    <test.jvm-args>${test.light-jvm-args} -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid</test.jvm-args>
+    <test.jvm-args>${test.base-jvm-args} -Dio.netty.leakDetection.level=paranoid</test.jvm-args>
   </properties>
 
   <dependencies>
@@ -62,18 +62,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-engine</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -16,8 +16,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
-    <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
+    <xlint.extra>,-deprecation</xlint.extra>
   </properties>
 
   <dependencies>
@@ -30,25 +29,6 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-engine</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
     </dependency>
     <!-- Only for the build order: the test starts mq-server.jar as a child process and never sees its classes. -->
     <dependency>

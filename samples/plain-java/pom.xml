@@ -18,7 +18,6 @@
     <maven.compiler.release>17</maven.compiler.release>
     <escrowmq.client-side>true</escrowmq.client-side>
     <netty.version>4.1.130.Final</netty.version>
-    <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
   </properties>
 
   <dependencies>
@@ -41,11 +40,6 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-
     <!-- Only for the build order: the test starts the server as a child process and never sees its classes. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -63,21 +57,6 @@
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-server-process</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-engine</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

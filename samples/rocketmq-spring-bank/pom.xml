@@ -19,8 +19,7 @@
     <escrowmq.client-side>true</escrowmq.client-side>
     <netty.version>4.1.130.Final</netty.version>
     <rocketmq-spring.version>2.3.5</rocketmq-spring.version>
-    <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
-    <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
+    <xlint.extra>,-deprecation</xlint.extra>
   </properties>
 
   <dependencyManagement>
@@ -45,11 +44,6 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-jdbc</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-
     <!-- In the tests beside it, as in an application that changes over. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -57,7 +51,6 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-
     <!-- Only for the build order: the server is a child process, and its classes are never seen. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -70,26 +63,6 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-engine</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -17,8 +17,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
-    <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
+    <xlint.extra>,-deprecation</xlint.extra>
   </properties>
 
   <dependencyManagement>
@@ -40,11 +39,6 @@
       <artifactId>escrowmq-spring-boot-starter</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-
     <!-- What only the demo uses. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -55,7 +49,6 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-server-process</artifactId>
     </dependency>
-
     <!-- Only for the build order: the server is a child process, and its classes are never seen. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -68,21 +61,6 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-engine</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -17,8 +17,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
-    <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
+    <xlint.extra>,-deprecation</xlint.extra>
   </properties>
 
   <dependencyManagement>
@@ -48,11 +47,6 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-
     <!-- What only the demo around them uses. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -63,7 +57,6 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-server-process</artifactId>
     </dependency>
-
     <!-- Only for the build order: the server is a child process, and its classes are never seen. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -87,21 +80,6 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-engine</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

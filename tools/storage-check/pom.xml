@@ -15,7 +15,6 @@
   <description>Runs the contract kit in an empty schema of an operator's database. A program of its own, so that no server has JUnit.</description>
 
   <properties>
-    <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
     <test.crash-rounds>1</test.crash-rounds>
   </properties>
 
@@ -74,10 +73,6 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
@@ -91,6 +86,23 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>dev-mariadb</artifactId>
       <scope>test</scope>
+    </dependency>
+    <!-- The contract kit needs these at run time; the parent declares them for tests only. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-params</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
     </dependency>
   </dependencies>
 

@@ -17,12 +17,11 @@
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
     <!-- Applications use what the starter offers, deprecated or not. -->
-    <xlint>all,-processing,-classfile,-serial,-try,-overloads,-this-escape,-options,-path,-deprecation</xlint>
+    <xlint.extra>,-deprecation</xlint.extra>
     <netty.version>4.1.130.Final</netty.version>
     <!-- The newest there is; it brings the official client 5.3.2. -->
     <rocketmq-spring.version>2.3.5</rocketmq-spring.version>
     <fastjson2-of-client-5x.version>2.0.59</fastjson2-of-client-5x.version>
-    <test.jvm-args>${test.light-jvm-args}</test.jvm-args>
   </properties>
 
   <dependencyManagement>
@@ -66,31 +65,6 @@
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-spring-boot-starter</artifactId>
       <version>${rocketmq-spring.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-engine</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
