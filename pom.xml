@@ -102,7 +102,7 @@
   <properties>
     <!-- Server modules are Java 25; application-side modules set 17. The JDK itself is always 25, found by the toolchains plugin. -->
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- Only what others program against has Javadoc of its own, in the profile "applications". -->
+    <!-- Only the modules with a public API have a Javadoc jar, in the profile "javadoc". -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -164,7 +164,7 @@
     <!-- Checks of how to use libraries that are not used here: a sixth of the time that compiling takes. -->
     <errorprone.unneeded>-Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF -Xep:AnnotateFormatMethod:OFF -Xep:AssertEqualsArgumentOrderChecker:OFF -Xep:AssertThrowsBlockToExpression:OFF -Xep:AssertThrowsMinimizer:OFF -Xep:AssertThrowsMultipleStatements:OFF -Xep:AssistedInjectAndInjectOnSameConstructor:OFF -Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF -Xep:AutoValueBoxedValues:OFF -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF -Xep:AutoValueFinalMethods:OFF -Xep:AutoValueImmutableFields:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:BadAnnotationImplementation:OFF -Xep:BanJNDI:OFF -Xep:BundleDeserializationCast:OFF -Xep:CheckNotNullMultipleTimes:OFF -Xep:CloseableProvides:OFF -Xep:CompatibleWithAnnotationMisuse:OFF -Xep:CompileTimeConstant:OFF -Xep:DaggerProvidesNull:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:DoNotMockAutoValue:OFF -Xep:EmptySetMultibindingContributions:OFF -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF -Xep:ForOverride:OFF -Xep:FormatStringAnnotation:OFF -Xep:FragmentInjection:OFF -Xep:FragmentNotInstantiable:OFF -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:GuardedBy:OFF -Xep:GuiceAssistedInjectScoping:OFF -Xep:GuiceAssistedParameters:OFF -Xep:GuiceInjectOnFinalField:OFF -Xep:Immutable:OFF -Xep:IncompatibleModifiers:OFF -Xep:InjectInvalidTargetingOnScopingAnnotation:OFF -Xep:InjectMoreThanOneScopeAnnotationOnClass:OFF -Xep:InjectOnConstructorOfAbstractClass:OFF -Xep:InjectOnMemberAndConstructor:OFF -Xep:InjectScopeAnnotationOnInterfaceOrAbstractClass:OFF -Xep:InjectedConstructorAnnotations:OFF -Xep:InlineMeInliner:OFF -Xep:InlineMeValidator:OFF -Xep:IsLoggableTagLength:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4EmptyMethods:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAmbiguousTestClass:OFF -Xep:JUnitAssertSameCheck:OFF -Xep:JavaxInjectOnAbstractMethod:OFF -Xep:JavaxInjectOnFinalField:OFF -Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MislabeledAndroidString:OFF -Xep:MisleadingEmptyVarargs:OFF -Xep:MisplacedScopeAnnotations:OFF -Xep:MissingTestCall:OFF -Xep:MixedDescriptors:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:MoreThanOneInjectableConstructor:OFF -Xep:MultimapKeys:OFF -Xep:MustBeClosedChecker:OFF -Xep:NoCanIgnoreReturnValueOnClasses:OFF -Xep:NonFinalCompileTimeConstant:OFF -Xep:OutlineNone:OFF -Xep:OverlappingQualifierAndScopeAnnotation:OFF -Xep:OverridesGuiceInjectableMethod:OFF -Xep:OverridesJavaxInjectableMethod:OFF -Xep:ParameterName:OFF -Xep:ParametersButNotParameterized:OFF -Xep:ParcelableCreator:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:PreferTestParameter:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:ProtoDurationGetSecondsGetNano:OFF -Xep:ProtoStringFieldReferenceEquality:OFF -Xep:ProtoTimestampGetSecondsGetNano:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProvidesMethodOutsideOfModule:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RedundantSetterCall:OFF -Xep:RequiredModifiers:OFF -Xep:RestrictedApi:OFF -Xep:RobolectricShadowDirectlyOn:OFF -Xep:RuleNotRun:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SetUnrecognized:OFF -Xep:StaticGuardedByInstance:OFF -Xep:StaticMockMember:OFF -Xep:SwigMemoryLeak:OFF -Xep:TestParametersNotInitialized:OFF -Xep:TheoryButNoTheories:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:TreeToString:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryAssignment:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF -Xep:UnnecessaryQualifier:OFF -Xep:UseBinds:OFF -Xep:WakelockReleasedDangerously:OFF -Xep:WrongOneof:OFF</errorprone.unneeded>
     <errorprone.flags>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:DoNotCallSuggester:OFF -Xep:EqualsGetClass:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:PatternMatchingInstanceof:OFF -Xep:AddNullMarkedToPackageInfo:OFF -Xep:LabelledBreakTarget:OFF -Xep:OperatorPrecedence:OFF ${errorprone.unneeded}</errorprone.flags>
-    <test.errorprone>-Xplugin:ErrorProne ${errorprone.flags} -Xep:NullAway:OFF</test.errorprone>
+    <errorprone.skip-tests>false</errorprone.skip-tests>
     <nullaway.flags>-Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.escrowmq -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine</nullaway.flags>
     <!-- Modules on the official client's class path cannot follow the server's library rules. -->
     <escrowmq.client-side>false</escrowmq.client-side>
@@ -632,6 +632,7 @@
             </execution>
             <execution>
               <id>libraries</id>
+              <phase>verify</phase>
               <goals>
                 <goal>enforce</goal>
               </goals>
@@ -668,46 +669,10 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
-            <!-- Through javax.tools, the option procloader does not reach the part of javac that loads Error Prone. -->
-            <forceLegacyJavacApi>true</forceLegacyJavacApi>
             <compilerArgs>
-              <arg>-XDprocloader=io.escrowmq.kept.KeptChecks</arg>
               <arg>-Xlint:${xlint}</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${errorprone.flags} ${nullaway.flags}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${test.errorprone}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -785,6 +750,7 @@
             </dependency>
           </dependencies>
           <configuration>
+            <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
             <consoleOutput>true</consoleOutput>
             <includeResources>false</includeResources>
             <includeTestResources>false</includeTestResources>
@@ -801,28 +767,7 @@
                 <sourceDirectories>
                   <sourceDirectory>${project.build.sourceDirectory}</sourceDirectory>
                 </sourceDirectories>
-                <checkstyleRules>
-                  <module name="Checker">
-                    <property name="charset" value="UTF-8" />
-                    <module name="FileLength">
-                      <property name="max" value="500" />
-                    </module>
-                    <module name="TreeWalker">
-                      <module name="MethodLength">
-                        <property name="max" value="60" />
-                      </module>
-                      <module name="ParameterNumber">
-                        <property name="max" value="6" />
-                        <property name="ignoreOverriddenMethods" value="true" />
-                      </module>
-                      <module name="CyclomaticComplexity">
-                        <property name="max" value="10" />
-                        <!-- An exhaustive switch over a sealed type is one decision. -->
-                        <property name="switchBlockAsSingleDecisionPoint" value="true" />
-                      </module>
-                    </module>
-                  </module>
-                </checkstyleRules>
+                <propertyExpansion>maxFileLines=500</propertyExpansion>
               </configuration>
             </execution>
             <execution>
@@ -835,47 +780,151 @@
                 <sourceDirectories>
                   <sourceDirectory>${project.build.testSourceDirectory}</sourceDirectory>
                 </sourceDirectories>
-                <checkstyleRules>
-                  <module name="Checker">
-                    <property name="charset" value="UTF-8" />
-                    <module name="FileLength">
-                      <property name="max" value="800" />
-                    </module>
-                    <module name="TreeWalker">
-                      <module name="MethodLength">
-                        <property name="max" value="60" />
-                      </module>
-                      <module name="ParameterNumber">
-                        <property name="max" value="6" />
-                        <property name="ignoreOverriddenMethods" value="true" />
-                      </module>
-                      <module name="CyclomaticComplexity">
-                        <property name="max" value="10" />
-                        <!-- An exhaustive switch over a sealed type is one decision. -->
-                        <property name="switchBlockAsSingleDecisionPoint" value="true" />
-                      </module>
-                    </module>
-                  </module>
-                </checkstyleRules>
+                <propertyExpansion>maxFileLines=800</propertyExpansion>
               </configuration>
             </execution>
           </executions>
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!--
+        Static analysis, in the phase verify: javac analyzes the sources once more with Error Prone, and writes no classes. The main sources
+        go through the goal testCompile as well, because the goal compile would replace the module's jar by its output folder.
+      -->
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>errorprone-main</id>
+                  <phase>verify</phase>
+                  <goals>
+                    <goal>testCompile</goal>
+                  </goals>
+                  <configuration>
+                    <compileSourceRoots>
+                      <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
+                    </compileSourceRoots>
+                    <testRelease>${maven.compiler.release}</testRelease>
+                    <outputDirectory>${project.build.directory}/errorprone-main</outputDirectory>
+                    <!-- Through javax.tools, the option procloader does not reach the part of javac that loads Error Prone. -->
+                    <forceLegacyJavacApi>true</forceLegacyJavacApi>
+                    <compilerArgs combine.children="append">
+                      <arg>-XDprocloader=io.escrowmq.kept.KeptChecks</arg>
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>--should-stop=ifNoError=FLOW</arg>
+                      <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.flags} ${nullaway.flags}</arg>
+                    </compilerArgs>
+                    <annotationProcessorPaths>
+                      <path>
+                        <groupId>com.google.errorprone</groupId>
+                        <artifactId>error_prone_core</artifactId>
+                        <version>${errorprone.version}</version>
+                      </path>
+                      <path>
+                        <groupId>com.uber.nullaway</groupId>
+                        <artifactId>nullaway</artifactId>
+                        <version>${nullaway.version}</version>
+                      </path>
+                    </annotationProcessorPaths>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>errorprone-test</id>
+                  <phase>verify</phase>
+                  <goals>
+                    <goal>testCompile</goal>
+                  </goals>
+                  <configuration>
+                    <skip>${errorprone.skip-tests}</skip>
+                    <outputDirectory>${project.build.directory}/errorprone-test</outputDirectory>
+                    <!-- Through javax.tools, the option procloader does not reach the part of javac that loads Error Prone. -->
+                    <forceLegacyJavacApi>true</forceLegacyJavacApi>
+                    <compilerArgs combine.children="append">
+                      <arg>-XDprocloader=io.escrowmq.kept.KeptChecks</arg>
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>--should-stop=ifNoError=FLOW</arg>
+                      <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.flags} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                    <annotationProcessorPaths>
+                      <path>
+                        <groupId>com.google.errorprone</groupId>
+                        <artifactId>error_prone_core</artifactId>
+                        <version>${errorprone.version}</version>
+                      </path>
+                      <path>
+                        <groupId>com.uber.nullaway</groupId>
+                        <artifactId>nullaway</artifactId>
+                        <version>${nullaway.version}</version>
+                      </path>
+                    </annotationProcessorPaths>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- mvn -Dquick builds the product only: no tests, no checks, and none of the dependencies in a module's profile "tests". -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <!--
         Maven itself runs on another JDK than 25: the toolchains plugin finds one, and each module has a javac of its own,
@@ -924,6 +973,9 @@
       <id>format</id>
       <activation>
         <jdk>[25,)</jdk>
+        <property>
+          <name>!quick</name>
+        </property>
       </activation>
       <build>
         <plugins>
@@ -944,7 +996,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What applications use, as a repository wants it: with sources and Javadoc (./mq install). -->
+      <!-- The libraries for applications, with their sources (./mq install). -->
       <id>applications</id>
       <modules>
         <module>clients/escrowmq-bom</module>
@@ -964,6 +1016,14 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Javadoc jars, which a public repository requires. An IDE shows the Javadoc from the sources. -->
+      <id>javadoc</id>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>

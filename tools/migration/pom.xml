@@ -64,43 +64,6 @@
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-server-process</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>dev-postgres</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Only for the build order: the tests start mq-server.jar as a child process and never see its classes. -->
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>mq-server</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <!-- Only the class that starts it: its libraries are beside its jar. -->
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>dev-rocketmq</artifactId>
-      <version>${project.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -157,6 +120,53 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>escrowmq-server-process</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>dev-postgres</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- Only for the build order: the tests start mq-server.jar as a child process and never see its classes. -->
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>mq-server</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+          <scope>test</scope>
+        </dependency>
+        <!-- Only the class that starts it: its libraries are beside its jar. -->
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>dev-rocketmq</artifactId>
+          <version>${project.version}</version>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>campaign</id>
       <dependencies>

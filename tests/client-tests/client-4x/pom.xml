@@ -23,7 +23,7 @@
     <!-- Applications use what the client offers, deprecated or not. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <!-- Error Prone has read the same sources in client-5x. -->
-    <test.errorprone>-proc:none</test.errorprone>
+    <errorprone.skip-tests>true</errorprone.skip-tests>
     <netty.version>4.1.65.Final</netty.version>
     <!-- What a killed server remembers, where a new group begins, who gets which queue and what it is called: client-5x asks that. -->
     <test.only-in-campaigns>%regex[.*(BrokerNames|Crash|Rebalance|StartingPoint)Test.*]</test.only-in-campaigns>

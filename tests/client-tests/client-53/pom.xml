@@ -23,7 +23,7 @@
     <!-- Applications use what the client offers, deprecated or not. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <!-- Error Prone has read the same sources in client-5x. -->
-    <test.errorprone>-proc:none</test.errorprone>
+    <errorprone.skip-tests>true</errorprone.skip-tests>
     <netty.version>4.1.130.Final</netty.version>
     <!-- In campaigns: in every build this client is the one beneath the official Spring starter (client-tests/spring). -->
     <skipTests>true</skipTests>

@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
+<!-- Size limits. The root pom.xml sets maxFileLines, for main code and for tests. -->
+<module name="Checker">
+  <property name="charset" value="UTF-8" />
+  <module name="FileLength">
+    <property name="max" value="${maxFileLines}" />
+  </module>
+  <module name="TreeWalker">
+    <module name="MethodLength">
+      <property name="max" value="60" />
+    </module>
+    <module name="ParameterNumber">
+      <property name="max" value="6" />
+      <property name="ignoreOverriddenMethods" value="true" />
+    </module>
+    <module name="CyclomaticComplexity">
+      <property name="max" value="10" />
+      <!-- An exhaustive switch over a sealed type is one decision. -->
+      <property name="switchBlockAsSingleDecisionPoint" value="true" />
+    </module>
+  </module>
+</module>
