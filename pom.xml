@@ -177,6 +177,9 @@
     <test.kit-queues>10000</test.kit-queues>
     <test.excluded-groups>campaign | mariadb | power-cuts</test.excluded-groups>
     <test.groups />
+    <!-- Random tests use this seed. Campaigns draw their own, and -Descrowmq.seed replays one. -->
+    <test.seed>1</test.seed>
+    <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
     <test.time-limit>10 m</test.time-limit>
     <test.module-seconds>2400</test.module-seconds>
     <!--
@@ -675,16 +678,19 @@
           </configuration>
         </plugin>
         <plugin>
+          <!-- Unit tests, *Test. The tag child-process marks the suites of a contract kit that an *IT runs instead. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
             <argLine>${test.jvm-args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
-            <excludedGroups>${test.excluded-groups}</excludedGroups>
-            <failIfNoTests>false</failIfNoTests>
-            <!-- A test that hangs says where, and fails; one that hangs in native code ends with its JVM. -->
+            <excludedGroups>child-process | ${test.excluded-groups}</excludedGroups>
+            <!-- A test that hangs fails with a thread dump; a JVM that hangs in native code is killed. -->
             <forkedProcessTimeoutInSeconds>${test.module-seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
@@ -694,26 +700,27 @@
             </properties>
             <systemPropertyVariables>
               <escrowmq.campaign>${escrowmq.campaign}</escrowmq.campaign>
-              <escrowmq.crash.rounds>${test.crash-rounds}</escrowmq.crash.rounds>
+              <escrowmq.seed>${test.seed}</escrowmq.seed>
               <escrowmq.torn.samples>${test.torn-samples}</escrowmq.torn.samples>
               <escrowmq.kit.queues>${test.kit-queues}</escrowmq.kit.queues>
-              <!-- The official clients, 5.x and 4.x, would write lines for every heartbeat: a twelfth of their tests' time. -->
+              <!-- By default the official clients log every heartbeat, into the home directory. -->
               <rocketmq.log.level>warn</rocketmq.log.level>
-              <rocketmq.client.logLevel>WARN</rocketmq.client.logLevel>
+              <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
             </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
+          <!-- Integration tests, *IT. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <argLine>${test.jvm-args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded-groups}</excludedGroups>
-            <failIfNoTests>false</failIfNoTests>
-            <!-- A test that hangs says where, and fails; one that hangs in native code ends with its JVM. -->
+            <!-- A test that hangs fails with a thread dump; a JVM that hangs in native code is killed. -->
             <forkedProcessTimeoutInSeconds>${test.module-seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
@@ -723,8 +730,33 @@
             </properties>
             <systemPropertyVariables>
               <escrowmq.campaign>${escrowmq.campaign}</escrowmq.campaign>
+              <escrowmq.seed>${test.seed}</escrowmq.seed>
+              <escrowmq.torn.samples>${test.torn-samples}</escrowmq.torn.samples>
+              <escrowmq.kit.queues>${test.kit-queues}</escrowmq.kit.queues>
+              <!-- By default the official clients log every heartbeat, into the home directory. -->
+              <rocketmq.log.level>warn</rocketmq.log.level>
+              <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
+              <rocketmq.client.logLevel>WARN</rocketmq.client.logLevel>
+              <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
+              <rocketmq.client.localOffsetStoreDir>${project.build.directory}/client-offsets</rocketmq.client.localOffsetStoreDir>
+              <escrowmq.crash.rounds>${test.crash-rounds}</escrowmq.crash.rounds>
+              <escrowmq.server.jar>${escrowmq.server.jar}</escrowmq.server.jar>
             </systemPropertyVariables>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-it</id>
+              <goals>
+                <goal>integration-test</goal>
+              </goals>
+            </execution>
+            <execution>
+              <id>results</id>
+              <goals>
+                <goal>verify</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
@@ -1064,6 +1096,7 @@
       </modules>
       <properties>
         <escrowmq.campaign>true</escrowmq.campaign>
+        <test.seed />
         <test.crash-rounds>8</test.crash-rounds>
         <test.torn-samples>25</test.torn-samples>
         <test.kit-queues>100000</test.kit-queues>
@@ -1087,7 +1120,8 @@
         <test.groups>power-cuts</test.groups>
         <test.time-limit>4 h</test.time-limit>
         <test.module-seconds>14400</test.module-seconds>
-        <test.excluded-groups />
+        <test.excluded-groups>none</test.excluded-groups>
+        <test.seed />
       </properties>
     </profile>
   </profiles>

@@ -24,4 +24,65 @@
       <artifactId>spi-protocol</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>spi-storage-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- The invariants on every engine; the other tests on the one in -Descrowmq.tx.storage, and a few simulations always. -->
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>storage-commitlog</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>storage-rocksdb</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>storage-jdbc</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>dev-postgres</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>logback-classic</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The integration tests in tests/tx-coordinator-tests use the same fixtures. -->
+                <id>fixtures</id>
+                <goals>
+                  <goal>test-jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -126,10 +126,9 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
             <escrowmq.dev.rocketmq>${maven.multiModuleProjectDirectory}/kits/dev-rocketmq/target/lib</escrowmq.dev.rocketmq>
           </systemPropertyVariables>
         </configuration>

@@ -12,7 +12,7 @@
 
   <artifactId>mq-node-tests</artifactId>
   <name>EscrowMQ :: mq-node-tests</name>
-  <description>The tests of a node, and of several on one shared store. They take a minute or more, and what is built upon it need not wait for them.</description>
+  <description>The integration tests of mq-node. They have a module of their own, so that modules that depend on mq-node do not wait for them.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -20,7 +20,7 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order: whatever waits for the server comes first. -->
+    <!-- Only for the build order: the modules that the server needs are built first. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>mq-server</artifactId>
@@ -37,6 +37,13 @@
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>mq-node</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>mq-node</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>mq-server-tests</artifactId>
   <name>EscrowMQ :: mq-server-tests</name>
-  <description>The tests of the server. They take a minute or more, and what is built upon it need not wait for them.</description>
+  <description>The integration tests of mq-server. They have a module of their own, so that modules that depend on mq-server do not wait for them.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -51,6 +51,13 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>mq-server</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>mq-server</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -98,7 +105,7 @@
       <plugin>
         <!-- A server refuses unknown escrowmq.* properties, so the build's own must not reach these tests. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables combine.self="override" />
         </configuration>

@@ -12,7 +12,7 @@
 
   <artifactId>storage-commitlog-tests</artifactId>
   <name>EscrowMQ :: storage-commitlog-tests</name>
-  <description>The tests of the default storage engine. They take minutes, and what is built upon the engine need not wait for them.</description>
+  <description>The integration tests of storage-commitlog. They have a module of their own, so that modules that depend on storage-commitlog do not wait for them.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -20,7 +20,7 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order: whatever waits for the server comes first. -->
+    <!-- Only for the build order: the modules that the server needs are built first. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>mq-server</artifactId>
@@ -37,6 +37,13 @@
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>storage-commitlog</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>storage-commitlog</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>storage-jdbc-tests</artifactId>
   <name>EscrowMQ :: storage-jdbc-tests</name>
-  <description>The tests of the engine on a relational database. They take minutes, and what is built upon the engine need not wait for them.</description>
+  <description>The integration tests of storage-jdbc. They have a module of their own, so that modules that depend on storage-jdbc do not wait for them.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -27,6 +27,13 @@
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>storage-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>storage-jdbc</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -61,7 +68,7 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
             <escrowmq.kit.queues>${kit.queues}</escrowmq.kit.queues>

@@ -12,7 +12,7 @@
 
   <artifactId>storage-rocksdb-tests</artifactId>
   <name>EscrowMQ :: storage-rocksdb-tests</name>
-  <description>The tests of the engine with everything in RocksDB. They take minutes, and what is built upon the engine need not wait for them.</description>
+  <description>The integration tests of storage-rocksdb. They have a module of their own, so that modules that depend on storage-rocksdb do not wait for them.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -20,7 +20,7 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order: whatever waits for the server comes first. -->
+    <!-- Only for the build order: the modules that the server needs are built first. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>mq-server</artifactId>
@@ -37,6 +37,13 @@
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>storage-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>storage-rocksdb</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

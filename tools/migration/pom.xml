@@ -71,13 +71,11 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
             <escrowmq.dev.rocketmq>${maven.multiModuleProjectDirectory}/kits/dev-rocketmq/target/lib</escrowmq.dev.rocketmq>
             <escrowmq.dev.rocketmq-4x>${maven.multiModuleProjectDirectory}/kits/dev-rocketmq-4x/target/lib</escrowmq.dev.rocketmq-4x>
-            <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
             <rocketmq.client.rebalance.waitInterval>2000</rocketmq.client.rebalance.waitInterval>
           </systemPropertyVariables>
         </configuration>

@@ -26,7 +26,7 @@
     <errorprone.skip-tests>true</errorprone.skip-tests>
     <netty.version>4.1.65.Final</netty.version>
     <!-- What a killed server remembers, where a new group begins, who gets which queue and what it is called: client-5x asks that. -->
-    <test.only-in-campaigns>%regex[.*(BrokerNames|Crash|Rebalance|StartingPoint)Test.*]</test.only-in-campaigns>
+    <test.only-in-campaigns>%regex[.*(BrokerNames|Crash|Rebalance|StartingPoint)IT.*]</test.only-in-campaigns>
   </properties>
 
   <dependencies>
@@ -112,16 +112,12 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
             <escrowmq.test.address>${escrowmq.test.address}</escrowmq.test.address>
             <escrowmq.test.settings>${escrowmq.test.settings}</escrowmq.test.settings>
-            <!-- The client's own log, its broadcast offsets, and how often it rebalances without being told to (default: 20 s). -->
-            <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
-            <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
-            <rocketmq.client.localOffsetStoreDir>${project.build.directory}/client-offsets</rocketmq.client.localOffsetStoreDir>
+            <!-- How often the client rebalances without a notification (default: 20 s). -->
             <rocketmq.client.rebalance.waitInterval>2000</rocketmq.client.rebalance.waitInterval>
           </systemPropertyVariables>
           <excludes>

@@ -26,7 +26,7 @@
     <errorprone.skip-tests>true</errorprone.skip-tests>
     <netty.version>4.1.130.Final</netty.version>
     <!-- In campaigns: in every build this client is the one beneath the official Spring starter (client-tests/spring). -->
-    <skipTests>true</skipTests>
+    <skipITs>true</skipITs>
   </properties>
 
   <dependencies>
@@ -113,28 +113,24 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
             <escrowmq.test.address>${escrowmq.test.address}</escrowmq.test.address>
             <escrowmq.test.settings>${escrowmq.test.settings}</escrowmq.test.settings>
-            <!-- The client's own log, its broadcast offsets, and how often it rebalances without being told to (default: 20 s). -->
-            <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
-            <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
-            <rocketmq.client.localOffsetStoreDir>${project.build.directory}/client-offsets</rocketmq.client.localOffsetStoreDir>
+            <!-- How often the client rebalances without a notification (default: 20 s). -->
             <rocketmq.client.rebalance.waitInterval>2000</rocketmq.client.rebalance.waitInterval>
           </systemPropertyVariables>
           <excludes>
             <!-- The synchronous request() of this line gives up at once, on every server (apache/rocketmq issue 9319). -->
-            <exclude>**/RequestReplyTest.java</exclude>
+            <exclude>**/RequestReplyIT.java</exclude>
             <!-- What is the server's affair and not the client's, and takes servers of its own: the other lines have it. -->
-            <exclude>**/BrokerNamesTest.java</exclude>
-            <exclude>**/CrashTest.java</exclude>
-            <exclude>**/PropertyFilterTest.java</exclude>
-            <exclude>**/RebalanceTest.java</exclude>
-            <exclude>**/StartingPointTest.java</exclude>
-            <exclude>**/TransactionStrictnessTest.java</exclude>
+            <exclude>**/BrokerNamesIT.java</exclude>
+            <exclude>**/CrashIT.java</exclude>
+            <exclude>**/PropertyFilterIT.java</exclude>
+            <exclude>**/RebalanceIT.java</exclude>
+            <exclude>**/StartingPointIT.java</exclude>
+            <exclude>**/TransactionStrictnessIT.java</exclude>
           </excludes>
         </configuration>
       </plugin>
@@ -145,7 +141,7 @@
     <profile>
       <id>campaign</id>
       <properties>
-        <skipTests>false</skipTests>
+        <skipITs>false</skipITs>
       </properties>
     </profile>
   </profiles>

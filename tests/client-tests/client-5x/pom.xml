@@ -27,9 +27,9 @@
       what and of who gets which queue, of filters and codes, and of what clients do among themselves. What they store is opened on every
       engine by compatibility-tests.
     -->
-    <test.not-everywhere>%regex[.*(BroadcastOffsets|BrokerNames|DashboardCalls|MqAdmin(Access|Commands|Drain|Inventory|Monitor|Names)?|NewClient|PropertyFilter|Protocol|Rebalance|RequestCallback|RequestReply|ResentLetter|ResumedChecks|Security|Trace)Test.*]</test.not-everywhere>
+    <test.not-everywhere>%regex[.*(BroadcastOffsets|BrokerNames|DashboardCalls|MqAdmin(Access|Commands|Drain|Inventory|Monitor|Names)?|NewClient|PropertyFilter|Protocol|Rebalance|RequestCallback|RequestReply|ResentLetter|ResumedChecks|Security|Trace)IT.*]</test.not-everywhere>
     <!-- What transactions, delays and retries ask of an engine. The cluster campaign of crash-tests kills servers on this one. -->
-    <test.not-on-postgresql>%regex[.*clienttests.(BrokerFeatures|Crash|Pop|PopCrash|PullConsumer|PushConsumer|Query|Rights|Send|SeveralMessagesCrash|StartingPoint)Test.*]</test.not-on-postgresql>
+    <test.not-on-postgresql>%regex[.*clienttests.(BrokerFeatures|Crash|Pop|PopCrash|PullConsumer|PushConsumer|Query|Rights|Send|SeveralMessagesCrash|StartingPoint)IT.*]</test.not-on-postgresql>
     <!--
       In campaigns: the run on RocksDB, which the contract kit and official clients under kills (crash-tests) try in every build, and the one
       on H2, which is for development and has the engine's code in common with PostgreSQL.
@@ -150,26 +150,22 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
             <escrowmq.test.address>${escrowmq.test.address}</escrowmq.test.address>
             <escrowmq.test.settings>${escrowmq.test.settings}</escrowmq.test.settings>
-            <!-- The client's own log, its broadcast offsets, and how often it rebalances without being told to (default: 20 s). -->
-            <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
-            <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
-            <rocketmq.client.localOffsetStoreDir>${project.build.directory}/client-offsets</rocketmq.client.localOffsetStoreDir>
+            <!-- How often the client rebalances without a notification (default: 20 s). -->
             <rocketmq.client.rebalance.waitInterval>2000</rocketmq.client.rebalance.waitInterval>
           </systemPropertyVariables>
         </configuration>
         <executions>
-          <!-- default-test is on the default engine; the same tests on each of the others. -->
+          <!-- default-it is on the default engine; the same tests on each of the others. -->
           <execution>
-            <id>default-test</id>
+            <id>default-it</id>
             <configuration>
               <excludes>
-                <exclude>**/TlsTest.java</exclude>
+                <exclude>**/TlsIT.java</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -177,12 +173,12 @@
             <!-- Its client reads system properties that the clients of the other tests must not have. -->
             <id>over-tls</id>
             <goals>
-              <goal>test</goal>
+              <goal>integration-test</goal>
             </goals>
             <configuration>
               <reportNameSuffix>tls</reportNameSuffix>
               <includes>
-                <include>**/TlsTest.java</include>
+                <include>**/TlsIT.java</include>
               </includes>
             </configuration>
           </execution>
@@ -190,16 +186,16 @@
             <id>on-rocksdb</id>
             <phase>${test.campaign-phase}</phase>
             <goals>
-              <goal>test</goal>
+              <goal>integration-test</goal>
             </goals>
             <configuration>
               <reportNameSuffix>rocksdb</reportNameSuffix>
               <!-- The kill campaign of crash-tests runs on this engine too. -->
               <excludes>
-                <exclude>**/CrashTest.java</exclude>
-                <exclude>**/SeveralMessagesCrashTest.java</exclude>
+                <exclude>**/CrashIT.java</exclude>
+                <exclude>**/SeveralMessagesCrashIT.java</exclude>
                 <exclude>${test.not-everywhere}</exclude>
-                <exclude>**/TlsTest.java</exclude>
+                <exclude>**/TlsIT.java</exclude>
               </excludes>
               <systemPropertyVariables>
                 <escrowmq.test.settings>--escrowmq.storage.type=rocksdb ${escrowmq.test.settings}</escrowmq.test.settings>
@@ -210,16 +206,16 @@
             <id>on-h2</id>
             <phase>${test.campaign-phase}</phase>
             <goals>
-              <goal>test</goal>
+              <goal>integration-test</goal>
             </goals>
             <configuration>
               <reportNameSuffix>h2</reportNameSuffix>
               <!-- The contract kit kills it. -->
               <excludes>
-                <exclude>**/CrashTest.java</exclude>
-                <exclude>**/SeveralMessagesCrashTest.java</exclude>
+                <exclude>**/CrashIT.java</exclude>
+                <exclude>**/SeveralMessagesCrashIT.java</exclude>
                 <exclude>${test.not-everywhere}</exclude>
-                <exclude>**/TlsTest.java</exclude>
+                <exclude>**/TlsIT.java</exclude>
               </excludes>
               <systemPropertyVariables>
                 <escrowmq.test.settings>--escrowmq.storage.type=jdbc --escrowmq.storage.jdbc.url=jdbc:h2:file:{data}/h2 ${escrowmq.test.settings}</escrowmq.test.settings>
@@ -229,14 +225,14 @@
           <execution>
             <id>on-postgresql</id>
             <goals>
-              <goal>test</goal>
+              <goal>integration-test</goal>
             </goals>
             <configuration>
               <reportNameSuffix>postgresql</reportNameSuffix>
               <excludes>
                 <exclude>${test.not-on-postgresql}</exclude>
                 <exclude>${test.not-everywhere}</exclude>
-                <exclude>**/TlsTest.java</exclude>
+                <exclude>**/TlsIT.java</exclude>
               </excludes>
               <systemPropertyVariables>
                 <escrowmq.test.settings>--escrowmq.storage.type=jdbc --escrowmq.storage.jdbc.url={postgres} ${escrowmq.test.settings}</escrowmq.test.settings>
@@ -252,9 +248,9 @@
     <profile>
       <id>campaign</id>
       <properties>
-        <test.not-everywhere>%regex[.*MqAdminInventoryTest.*]</test.not-everywhere>
-        <test.not-on-postgresql>%regex[.*MqAdminInventoryTest.*]</test.not-on-postgresql>
-        <test.campaign-phase>test</test.campaign-phase>
+        <test.not-everywhere>%regex[.*MqAdminInventoryIT.*]</test.not-everywhere>
+        <test.not-on-postgresql>%regex[.*MqAdminInventoryIT.*]</test.not-on-postgresql>
+        <test.campaign-phase>integration-test</test.campaign-phase>
       </properties>
     </profile>
     <profile>
@@ -267,10 +263,10 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
+            <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <id>default-test</id>
+                <id>default-it</id>
                 <phase>none</phase>
               </execution>
               <execution>
@@ -292,12 +288,12 @@
               <execution>
                 <id>on-mariadb</id>
                 <goals>
-                  <goal>test</goal>
+                  <goal>integration-test</goal>
                 </goals>
                 <configuration>
                   <reportNameSuffix>mariadb</reportNameSuffix>
                   <excludes>
-                    <exclude>**/TlsTest.java</exclude>
+                    <exclude>**/TlsIT.java</exclude>
                   </excludes>
                   <systemPropertyVariables>
                     <escrowmq.test.settings>--escrowmq.storage.type=jdbc --escrowmq.storage.jdbc.url={mariadb} ${escrowmq.test.settings}</escrowmq.test.settings>

@@ -65,22 +65,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
-            <!-- The clients' own logs. -->
-            <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
-            <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
-            <rocketmq.client.localOffsetStoreDir>${project.build.directory}/client-offsets</rocketmq.client.localOffsetStoreDir>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -73,22 +73,18 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
-            <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
-            <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
-            <rocketmq.client.localOffsetStoreDir>${project.build.directory}/client-offsets</rocketmq.client.localOffsetStoreDir>
             <rocketmq.client.rebalance.waitInterval>2000</rocketmq.client.rebalance.waitInterval>
           </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>
-            <id>default-test</id>
+            <id>default-it</id>
             <configuration>
               <excludes>
-                <exclude>**/SpringRequestTest.java</exclude>
+                <exclude>**/SpringRequestIT.java</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -96,12 +92,12 @@
             <!-- As an application that asks for a newer client than the one of the starter. -->
             <id>newer-client</id>
             <goals>
-              <goal>test</goal>
+              <goal>integration-test</goal>
             </goals>
             <configuration>
               <reportNameSuffix>newer-client</reportNameSuffix>
               <includes>
-                <include>**/SpringRequestTest.java</include>
+                <include>**/SpringRequestIT.java</include>
               </includes>
               <classpathDependencyExcludes>
                 <exclude>org.apache.rocketmq:rocketmq-client</exclude>

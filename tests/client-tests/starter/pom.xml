@@ -33,6 +33,13 @@
   </dependencyManagement>
 
   <dependencies>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-spring</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- These applications bring the official client; those of spring-boot-3 and of the samples have none. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -80,12 +87,6 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Compiles what Spring generates ahead of time, and runs it in a class loader of its own. -->
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-core-test</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -199,14 +200,11 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
             <!-- Milliseconds: by itself the official client gives a listener that starts its queues after a second. -->
             <rocketmq.client.rebalance.minInterval>20</rocketmq.client.rebalance.minInterval>
-            <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
-            <rocketmq.client.localOffsetStoreDir>${project.build.directory}/client-offsets</rocketmq.client.localOffsetStoreDir>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -1,7 +1,7 @@
 'use strict';
 
 // Alibaba's SDK for Node.js at work: node client.js ENDPOINT USER SECRET. It prints a line for each thing that it sees;
-// AlibabaNodeSdkTest says what is right.
+// AlibabaNodeSdkIT says what is right.
 
 const { MQClient, MessageProperties } = require('@aliyunmq/mq-http-sdk');
 

@@ -1,7 +1,7 @@
 'use strict';
 
 // The official Node.js client at work: node client.js SCENARIO ENDPOINTS TOPIC GROUP. It prints a line for each thing that it
-// sees; the client's own log goes to the standard error. NodeClientTest and TimeoutTest say what is right.
+// sees; the client's own log goes to the standard error. NodeClientIT and TimeoutIT say what is right.
 
 const { createInterface } = require('node:readline');
 const { ConsumeResult, Producer, PushConsumer, SimpleConsumer } = require('rocketmq-client-nodejs');

@@ -289,7 +289,7 @@ abstract class InboxContract {
   @Test
   void manyConsumersWithManyDuplicatesAndCrashes() throws Exception {
     DataSource source = fresh();
-    long seed = Instant.now().toEpochMilli();
+    long seed = Long.getLong("escrowmq.seed", Instant.now().toEpochMilli());
     System.out.println(getClass().getSimpleName() + " seed " + seed);
     int messages = 60;
     ExecutorService consumers = Executors.newFixedThreadPool(6);

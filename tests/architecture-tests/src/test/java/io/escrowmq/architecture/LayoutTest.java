@@ -3,24 +3,21 @@ package io.escrowmq.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Modules are in the top-level folders that ARCHITECTURE.md describes. */
 final class LayoutTest {
 
-  private static final Path REPOSITORY = Path.of("..", "..");
-  private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
-
   @Test
   void modulesAreInTheDocumentedTopLevelFolders() throws IOException {
     Set<String> folders =
-        modules().stream().map(module -> module.split("/", -1)[0]).collect(Collectors.toSet());
+        Repository.modules().stream()
+            .map(module -> module.split("/", -1)[0])
+            .collect(Collectors.toSet());
 
     assertThat(folders)
         .containsExactlyInAnyOrder(
@@ -45,19 +42,15 @@ final class LayoutTest {
 
   @Test
   void clientFoldersAreNamedAfterTheirArtifacts() throws IOException {
-    List<String> clients = modules().stream().filter(path -> path.startsWith("clients/")).toList();
+    List<String> clients =
+        Repository.modules().stream().filter(path -> path.startsWith("clients/")).toList();
 
     assertThat(clients).contains("clients/escrowmq-light");
     for (String module : clients) {
-      Path folder = REPOSITORY.resolve(module);
+      Path folder = Repository.ROOT.resolve(module);
       assertThat(folder.resolve("pom.xml"))
           .content()
           .contains("\n  <artifactId>" + folder.getFileName() + "</artifactId>");
     }
-  }
-
-  private static List<String> modules() throws IOException {
-    String pom = Files.readString(REPOSITORY.resolve("pom.xml"));
-    return MODULE.matcher(pom).results().map(match -> match.group(1)).toList();
   }
 }

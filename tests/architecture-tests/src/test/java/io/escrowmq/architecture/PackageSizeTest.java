@@ -28,7 +28,7 @@ final class PackageSizeTest {
 
   @Test
   void packagesStaySmall() throws IOException {
-    Map<String, Integer> files = filesByPackage(Path.of("..", ".."));
+    Map<String, Integer> files = filesByPackage(Repository.ROOT);
     assertThat(files).containsKey("io.escrowmq.spi.storage");
 
     files.keySet().removeAll(PROMISED);

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Writes the stores that {@link StoredDataTest} opens, with the server of a given jar. Not part of
- * a build: run it once for a release that changes a stored format, before the change.
+ * Writes the stores that {@link StoredDataIT} opens, with the server of a given jar. Not part of a
+ * build: run it once for a release that changes a stored format, before the change.
  *
  * <pre>
  * mvn -f tests/compatibility-tests/pom.xml test -Dtest=StoreWriter -Descrowmq.server.jar=RELEASE/mq-server.jar -Dstores.version=0.2
@@ -97,17 +97,17 @@ final class StoreWriter {
       // Once more, with the backup in place of the store.
       Files.move(data.resolve("commitlog"), scratch.resolve("commitlog"));
       Files.move(scratch.resolve("backups"), data.resolve("backups"));
-      PackedStore.pack(folder, version.resolve(StoredDataTest.BACKUP));
+      PackedStore.pack(folder, version.resolve(StoredDataIT.BACKUP));
     }
   }
 
   private static void backUp(Door door) throws Exception {
     String backups = "/api/v1/backups";
-    door.ask("POST", backups, "{\"to\":\"%s\"}".formatted(StoredDataTest.BACKUP_NAME));
+    door.ask("POST", backups, "{\"to\":\"%s\"}".formatted(StoredDataIT.BACKUP_NAME));
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .until(
-            () -> door.get(backups + "/" + StoredDataTest.BACKUP_NAME).path("state").asString(),
+            () -> door.get(backups + "/" + StoredDataIT.BACKUP_NAME).path("state").asString(),
             "FINISHED"::equals);
   }
 

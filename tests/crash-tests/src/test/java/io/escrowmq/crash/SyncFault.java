@@ -73,7 +73,7 @@ final class SyncFault implements AutoCloseable {
 
   /** {@code ./mq test} shows these lines at its end. */
   private static SyncFault leaveOut(String missing) {
-    System.out.println("left out: SyncFaultTest (disks that fail to sync) needs " + missing);
+    System.out.println("left out: SyncFaultIT (disks that fail to sync) needs " + missing);
     return Assumptions.abort("needs " + missing);
   }
 

@@ -26,7 +26,7 @@ final class StatementsTest {
         .hasSize(251)
         .doesNotHaveDuplicates();
     for (MatchResult named :
-        Pattern.compile("`(\\w+Test)\\.(\\w+)`").matcher(page).results().toList()) {
+        Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`").matcher(page).results().toList()) {
       assertThat(
               Class.forName(getClass().getPackageName() + "." + named.group(1))
                   .getDeclaredMethods())

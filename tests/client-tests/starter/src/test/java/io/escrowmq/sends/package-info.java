@@ -1,4 +1,4 @@
-/** What an application can do with the messages that it sends; start at {@code SendsTest}. */
+/** What an application can do with the messages that it sends; start at {@code SendsIT}. */
 @NullMarked
 package io.escrowmq.sends;
 

@@ -1,6 +1,6 @@
 /**
  * Two applications that die at every step of their transactions, and nothing is lost or done twice.
- * Start at {@link io.escrowmq.teller.ApplicationKillsTest}.
+ * Start at {@link io.escrowmq.teller.ApplicationKillsIT}.
  */
 @NullMarked
 package io.escrowmq.teller;

@@ -36,8 +36,7 @@ final class MemberDisks implements AutoCloseable {
     for (int member = 0; member < members; member++) {
       Path disk = Files.createDirectory(MemberMain.folderOf(folder, member));
       if (!run("mount", "-t", "tmpfs", "-o", "size=" + SIZE, "tmpfs", disk.toString())) {
-        System.out.println(
-            "left out: KillTest (faults of replicated servers) needs root, to mount");
+        System.out.println("left out: KillIT (faults of replicated servers) needs root, to mount");
         Assumptions.abort("needs the right to mount");
       }
       disks.add(disk);

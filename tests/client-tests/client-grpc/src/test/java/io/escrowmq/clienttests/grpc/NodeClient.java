@@ -71,7 +71,7 @@ final class NodeClient implements AutoCloseable {
 
   /** {@code ./mq test} shows these lines at its end. */
   private static void leaveOut(String missing) {
-    System.out.println("left out: NodeClientTest (the official Node.js client) needs " + missing);
+    System.out.println("left out: NodeClientIT (the official Node.js client) needs " + missing);
     Assumptions.abort("needs " + missing);
   }
 

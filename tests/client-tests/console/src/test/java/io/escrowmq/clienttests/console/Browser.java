@@ -55,7 +55,7 @@ final class Browser implements AutoCloseable {
     Optional<Path> service = installed("chromedriver");
     if (browser.isEmpty() || service.isEmpty()) {
       // ./mq test shows these lines at its end.
-      System.out.println("left out: ConsoleTest (the console) needs chromium and chromedriver");
+      System.out.println("left out: ConsoleIT (the console) needs chromium and chromedriver");
       Assumptions.abort("needs chromium and chromedriver");
     }
     SELENIUM.setLevel(Level.SEVERE);

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * directory, 8 by default; {@code escrowmq.seed} repeats the batches, though not the moment of the
  * kill.
  */
+@Tag("child-process")
 public abstract class CrashContract extends StorageContract {
 
   private static final int ROUNDS = Integer.getInteger("escrowmq.crash.rounds", 8);

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.HoldId;
@@ -45,9 +46,7 @@ public abstract class DiskFaultContract extends StorageContract {
 
   @Test
   void whatWasAcknowledgedSurvivesPowerCuts() throws IOException {
-    if (!engine().writesThroughDisk()) {
-      return;
-    }
+    assumeTrue(engine().writesThroughDisk(), "the engine does not write through Disk");
     long seed = Seeds.seed("DiskFaultContract");
     Random random = new Random(seed);
     CrashLedger ledger = new CrashLedger();
@@ -90,9 +89,7 @@ public abstract class DiskFaultContract extends StorageContract {
 
   @Test
   void aFullDiskRefusesWritesAndKeepsReading() {
-    if (!engine().writesThroughDisk()) {
-      return;
-    }
+    assumeTrue(engine().writesThroughDisk(), "the engine does not write through Disk");
     FaultyDisk disk = new FaultyDisk(3);
     Storage storage = fixture().disk(disk).open();
     append(ORDERS, "before");
@@ -120,9 +117,7 @@ public abstract class DiskFaultContract extends StorageContract {
 
   @Test
   void shortReadsAreReadOn() {
-    if (!engine().writesThroughDisk()) {
-      return;
-    }
+    assumeTrue(engine().writesThroughDisk(), "the engine does not write through Disk");
     FaultyDisk disk = new FaultyDisk(4);
     fixture().disk(disk).open();
     appendSized(ORDERS, 20, KIB_256);
@@ -133,9 +128,7 @@ public abstract class DiskFaultContract extends StorageContract {
   }
 
   private void aFailureIsNotAcknowledged(Call call, int nth, Repeat repeat) throws IOException {
-    if (!engine().writesThroughDisk()) {
-      return;
-    }
+    assumeTrue(engine().writesThroughDisk(), "the engine does not write through Disk");
     String what = call + " " + nth + " " + repeat;
     FaultyDisk disk = new FaultyDisk(nth);
     Path directory = scratch(what);

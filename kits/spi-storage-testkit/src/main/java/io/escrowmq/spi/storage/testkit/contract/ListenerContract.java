@@ -1,6 +1,7 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Mutation;
@@ -40,9 +41,7 @@ public abstract class ListenerContract extends StorageContract {
 
   @Test
   void whatIsHeardIsReadable() {
-    if (!pushes()) {
-      return;
-    }
+    assumeTrue(pushes(), "the engine does not push notifications");
     Heard heard = new Heard();
     try (Registration _ = storage().log().onAppend(heard::appended)) {
       ParallelRun.of(
@@ -64,9 +63,7 @@ public abstract class ListenerContract extends StorageContract {
 
   @Test
   void holdsAndRejectedBatchesAreSilent() {
-    if (!pushes()) {
-      return;
-    }
+    assumeTrue(pushes(), "the engine does not push notifications");
     Heard heard = new Heard();
     try (Registration _ = storage().log().onAppend(heard::appended)) {
       hold(id(1), ORDERS, "silent");
@@ -80,9 +77,7 @@ public abstract class ListenerContract extends StorageContract {
 
   @Test
   void aClosedRegistrationIsSilent() {
-    if (!pushes()) {
-      return;
-    }
+    assumeTrue(pushes(), "the engine does not push notifications");
     Heard stays = new Heard();
     Heard leaves = new Heard();
     try (Registration _ = storage().log().onAppend(stays::appended)) {

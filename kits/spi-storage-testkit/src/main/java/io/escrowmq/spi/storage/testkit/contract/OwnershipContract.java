@@ -1,6 +1,7 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.spi.storage.Ownership;
 import io.escrowmq.spi.storage.Ownership.Lease;
@@ -88,9 +89,7 @@ public abstract class OwnershipContract extends StorageContract {
 
   @Test
   void epochsRiseAcrossRestarts() {
-    if (!engine().persistent()) {
-      return;
-    }
+    assumeTrue(engine().persistent(), "the engine is not persistent");
     Lease before = ownership().acquire("s", "a", TTL).orElseThrow();
     fixture().reopen();
     assertThat(ownership().current("s")).isEqualTo(Optional.of(before));

@@ -84,7 +84,7 @@ public abstract class PowerCutContract {
 
   private PowerCuts cuts(Durability durability, Map<String, String> environment) {
     long seed = Seeds.seed("PowerCutContract " + engine().provider().id() + " " + durability);
-    String name = getClass().getSimpleName().replace("PowerCutTest", "");
+    String name = getClass().getSimpleName().replace("PowerCutIT", "");
     return new PowerCuts(
         engine(), companion(), durability, environment, new PowerCuts.Run(name, scratch, seed));
   }

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
@@ -83,9 +84,7 @@ public abstract class RestartContract extends StorageContract {
 
   @Test
   void workGoesOnAfterARestart() {
-    if (!engine().persistent()) {
-      return;
-    }
+    assumeTrue(engine().persistent(), "the engine is not persistent");
     append(ORDERS, "a");
     hold(id(1), ORDERS, "b");
     hold(id(2), ORDERS, "never");
@@ -109,9 +108,7 @@ public abstract class RestartContract extends StorageContract {
 
   @Test
   void versionsDoNotRepeatAfterARestart() {
-    if (!engine().persistent()) {
-      return;
-    }
+    assumeTrue(engine().persistent(), "the engine is not persistent");
     Set<Long> versions = new HashSet<>();
     for (int i = 0; i < 4; i++) {
       put("k", "v" + i);
@@ -125,9 +122,7 @@ public abstract class RestartContract extends StorageContract {
 
   @Test
   void storeTimeDoesNotGoBackAcrossARestart() {
-    if (!engine().persistent()) {
-      return;
-    }
+    assumeTrue(engine().persistent(), "the engine is not persistent");
     append(ORDERS, "a");
     time().stepWallTo(ManualTimeSource.START_MS - 3_600_000);
     fixture().reopen();
@@ -137,9 +132,7 @@ public abstract class RestartContract extends StorageContract {
 
   @Test
   void aWrittenBatchSurvivesAnOrderlyRestart() {
-    if (!engine().persistent()) {
-      return;
-    }
+    assumeTrue(engine().persistent(), "the engine is not persistent");
     List<Mutation> mutations = List.of(appendOf(ORDERS, "written"));
     await(storage().write(new WriteBatch(mutations, Optional.of(Durability.WRITTEN))));
     assertThat(texts(ORDERS)).containsExactly("written");
@@ -156,9 +149,7 @@ public abstract class RestartContract extends StorageContract {
 
   @Test
   void aDirectoryIsOpenedOnceAtATime() {
-    if (!engine().persistent()) {
-      return;
-    }
+    assumeTrue(engine().persistent(), "the engine is not persistent");
     append(ORDERS, "a");
     StorageFixture second = new StorageFixture(engine(), fixture().directory());
     assertThatThrownBy(second::open).isInstanceOf(StorageException.Unavailable.class);

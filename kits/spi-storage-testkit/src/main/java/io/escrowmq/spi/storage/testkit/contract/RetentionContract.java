@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldStatus;
@@ -182,9 +183,8 @@ public abstract class RetentionContract extends StorageContract {
 
   @Test
   void timeWhileTheStoreIsClosedDoesNotCount() {
-    if (!engine().seesTimePass() || !engine().persistent()) {
-      return;
-    }
+    assumeTrue(engine().seesTimePass(), "the engine has no retention clock");
+    assumeTrue(engine().persistent(), "the engine is not persistent");
     openWith(MAX_AGE, Long.MAX_VALUE);
     appendSized(ORDERS, enough(), BODY_BYTES);
     time().advance(MAX_AGE.dividedBy(2));
@@ -226,9 +226,7 @@ public abstract class RetentionContract extends StorageContract {
 
   @Test
   void onlyWhatEverybodyHasReadGoesEarly() {
-    if (!engine().watchesDisk()) {
-      return;
-    }
+    assumeTrue(engine().watchesDisk(), "the engine does not monitor its disk");
     FaultyDisk disk = openOnADiskWithLimits();
     append(PAYMENTS, "the oldest");
     appendSized(ORDERS, enough(), BODY_BYTES);
@@ -252,9 +250,7 @@ public abstract class RetentionContract extends StorageContract {
 
   @Test
   void aFullDiskRefusesMessagesFirst() {
-    if (!engine().watchesDisk()) {
-      return;
-    }
+    assumeTrue(engine().watchesDisk(), "the engine does not monitor its disk");
     FaultyDisk disk = openOnADiskWithLimits();
     append(ORDERS, "read later");
     hold(id(1), ORDERS, "decided later");

@@ -1,6 +1,7 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
@@ -65,9 +66,7 @@ public abstract class SnapshotContract extends StorageContract {
 
   @Test
   void underLoadItIsTheStateOfOneMoment() {
-    if (!engine().snapshots()) {
-      return;
-    }
+    assumeTrue(engine().snapshots(), "the engine has no snapshots");
     CountDownLatch busy = new CountDownLatch(WRITERS * BATCHES_BEFORE);
     AtomicBoolean done = new AtomicBoolean();
     int[] least = new int[WRITERS];
@@ -98,9 +97,7 @@ public abstract class SnapshotContract extends StorageContract {
 
   @Test
   void itGoesOnByItselfOnThisEngineAndOnAnother() {
-    if (!engine().snapshots()) {
-      return;
-    }
+    assumeTrue(engine().snapshots(), "the engine has no snapshots");
     append(ORDERS, "before");
     hold(id(1), ORDERS, "open");
     hold(id(2), ORDERS, "decided");
@@ -133,9 +130,7 @@ public abstract class SnapshotContract extends StorageContract {
 
   @Test
   void itIsWholeWhileOldMessagesAreForgotten() {
-    if (!engine().snapshots()) {
-      return;
-    }
+    assumeTrue(engine().snapshots(), "the engine has no snapshots");
     hold(id(1), PAYMENTS, "held for long");
     appendSized(ORDERS, 40, 16 * 1024);
     time().advance(Duration.ofDays(4));

@@ -1,6 +1,7 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
@@ -39,9 +40,7 @@ public abstract class TornWriteContract extends StorageContract {
 
   @Test
   void aTornTailIsCut() throws IOException {
-    if (!ownsFiles()) {
-      return;
-    }
+    assumeTrue(ownsFiles(), "the engine has no log files");
     write(0, RECORDS);
     StoreImage before = image();
     write(RECORDS, RECORDS + 1);
@@ -63,9 +62,7 @@ public abstract class TornWriteContract extends StorageContract {
 
   @Test
   void damageToAcknowledgedDataIsNeverServed() throws IOException {
-    if (!ownsFiles()) {
-      return;
-    }
+    assumeTrue(ownsFiles(), "the engine has no log files");
     List<Change> records = new ArrayList<>();
     for (int number = 0; number < RECORDS; number++) {
       if (number == RECORDS / 2) {
@@ -88,9 +85,7 @@ public abstract class TornWriteContract extends StorageContract {
 
   @Test
   void damageToTheLastRecordIsNeverServed() throws IOException {
-    if (!ownsFiles()) {
-      return;
-    }
+    assumeTrue(ownsFiles(), "the engine has no log files");
     write(0, RECORDS);
     StoreImage before = image();
     write(RECORDS, RECORDS + 1);
@@ -104,9 +99,7 @@ public abstract class TornWriteContract extends StorageContract {
 
   @Test
   void damageAfterACleanCloseIsNoticed() throws IOException {
-    if (!ownsFiles()) {
-      return;
-    }
+    assumeTrue(ownsFiles(), "the engine has no log files");
     write(0, RECORDS);
     StoreImage before = image();
     write(RECORDS, RECORDS + 1);

@@ -1,0 +1,132 @@
+package io.escrowmq.server.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.server.files.Problems;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
+
+/**
+ * The file with settings that an installation has. Writes it with {@code
+ * -Descrowmq.docs.update=true}, else compares it with the code.
+ */
+final class InstalledSettingsTest {
+
+  private static final Path FILE =
+      Path.of("..", "tools", "packaging", "src", "main", "dist", "conf", "escrowmq.yaml");
+
+  private static final String INTRODUCTION =
+      """
+      # Settings of an EscrowMQ server. Each is here with its default; delete the '#' before one, and the server
+      # follows it from its next start. One line is one setting, nothing is indented.
+      # Durations are written 500ms, 6s, 10m, 1h30m or 7d, sizes 64KB, 16MB or 10GB.
+      # 'mq config check' shows what counts and everything that is wrong. The manual is in the folder docs.
+      """;
+
+  private static final String FRAMEWORK =
+      """
+
+      # ---- REST API, health and metrics ----
+
+      # Port; 0 picks a free one.
+      #server.port: 8080
+      # Address. Default: as escrowmq.bind-address.
+      #server.address:
+      # PEM files of the server's certificate chain and its key. Default: no TLS.
+      #server.ssl.certificate:
+      #server.ssl.certificate-private-key:
+      # How much the log says: ERROR, WARN, INFO or DEBUG.
+      #logging.level.io.escrowmq: INFO
+      """;
+
+  @TempDir private Path directory;
+
+  @Test
+  void theFileSaysWhatTheCodeDoes() throws IOException {
+    String wanted = text();
+    if (Boolean.getBoolean("escrowmq.docs.update")) {
+      Files.createDirectories(FILE.getParent());
+      Files.writeString(FILE, wanted);
+    }
+    assertThat(Files.readString(FILE))
+        .as("run this test with -Descrowmq.docs.update=true to write the file")
+        .isEqualTo(wanted);
+  }
+
+  @Test
+  void itsDefaultsMeanTheSameAsNothing() throws IOException {
+    String all =
+        text()
+            .lines()
+            // An intake exists by being named, and a port for gRPC that is set has to be free.
+            .filter(line -> !line.matches("#escrowmq.(intake.*|grpc.port: .*)"))
+            .map(line -> line.matches("#[a-z.-]+: .+") ? line.substring(1) : line)
+            .collect(Collectors.joining("\n"));
+    assertThat(all).contains("\nescrowmq.storage.type: commitlog\n");
+    assertThat(read(all).withParts(Map.of(), Map.of()))
+        .isEqualTo(read("").withParts(Map.of(), Map.of()));
+  }
+
+  private EscrowSettings read(String text) throws IOException {
+    Path file = Files.writeString(directory.resolve("escrowmq.yaml"), text);
+    StandardEnvironment environment = new StandardEnvironment();
+    // What else this process was started with is no part of the file.
+    environment.getPropertySources().stream()
+        .toList()
+        .forEach(source -> environment.getPropertySources().remove(source.getName()));
+    environment
+        .getPropertySources()
+        .addFirst(new MapPropertySource("test", Map.of("spring.config.location", "file:" + file)));
+    ConfigDataEnvironmentPostProcessor.applyTo(environment);
+    ConfigurationPropertySources.attach(environment);
+    Problems problems = new Problems();
+    new UnknownKeys(SettingsCatalog.instance()).check(environment, problems);
+    problems.refuse();
+    return SettingsBinder.bind(environment);
+  }
+
+  private static String text() {
+    StringBuilder text = new StringBuilder(INTRODUCTION);
+    String part = "";
+    for (Setting setting : SettingsCatalog.instance().settings()) {
+      String next = part(setting.key());
+      if (!next.equals(part)) {
+        text.append("\n# ---- ").append(next).append(" ----\n\n");
+        part = next;
+      }
+      boolean literal = setting.defaultText().matches("`[^`]*`");
+      String sentence = literal ? "" : " Default: " + setting.defaultText() + ".";
+      text.append("# ").append((setting.description() + sentence).replace("`", "")).append('\n');
+      text.append('#').append(setting.key().replace("<name>", "bank")).append(':');
+      if (literal) {
+        text.append(' ').append(scalar(setting.defaultText().replace("`", "")));
+      }
+      text.append('\n');
+    }
+    return text.append(FRAMEWORK).toString();
+  }
+
+  /** What groups of settings are called in the file. */
+  private static String part(String key) {
+    String[] words = key.split("\\.", -1);
+    return switch (words.length) {
+      case 2 -> "server";
+      case 3 -> words[1];
+      default ->
+          words[1].equals("intake") ? "intake, here one called bank" : words[1] + " " + words[2];
+    };
+  }
+
+  private static String scalar(String value) {
+    return value.isEmpty() || value.startsWith("*") ? "'" + value + "'" : value;
+  }
+}

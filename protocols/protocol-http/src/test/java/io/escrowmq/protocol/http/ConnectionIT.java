@@ -1,0 +1,362 @@
+package io.escrowmq.protocol.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.protocol.http.ApiClient.Reply;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What clients do with connections, on purpose or not. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ConnectionIT {
+
+  private static final int PATIENCE_MS = 30_000;
+
+  private final HttpFixture fixture =
+      HttpFixture.with(Map.of("max-request-size", "100000", "request-timeout", "1500"));
+  private final ApiClient client = fixture.client();
+
+  @AfterAll
+  void close() {
+    fixture.close();
+  }
+
+  /** Says it on a connection of its own, and returns all that comes until the server hangs up. */
+  private String say(String text) throws IOException {
+    return say(text, false);
+  }
+
+  /**
+   * The same.
+   *
+   * @param last whether the client ends its direction of the connection behind it
+   */
+  private String say(String text, boolean last) throws IOException {
+    try (Socket socket = new Socket(fixture.address().getAddress(), fixture.address().getPort())) {
+      socket.setSoTimeout(PATIENCE_MS);
+      socket.getOutputStream().write(text.getBytes(ISO_8859_1));
+      if (last) {
+        socket.shutdownOutput();
+      }
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
+  /** The beginning of a request that sends a message. */
+  private static String send(String topic) {
+    return "POST /api/v1/messages?topic=" + topic + " HTTP/1.1\r\nHost: localhost\r\n";
+  }
+
+  /** What a consumer sends. */
+  private static byte[] receive(String wish) {
+    String head = "POST /api/v1/groups/g/receive HTTP/1.1\r\nHost: localhost\r\nContent-Length: ";
+    return (head + wish.length() + "\r\n\r\n" + wish).getBytes(ISO_8859_1);
+  }
+
+  @ParameterizedTest(name = "{1}: {0}")
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "GET /api/v1/messages HTTP/1.1 | 405",
+        "POST /api/v1/elsewhere HTTP/1.1 | 404",
+        "POST /api/v1/groups//receive HTTP/1.1 | 404",
+        "POST /api/v1/messages?topic=a&topic=b HTTP/1.1 | 400",
+        "POST /api/v1/messages?topic=%GG HTTP/1.1 | 400",
+        "POST /api/v1/messages?topic=%C0%80 HTTP/1.1 | 400",
+        "POST /api/v1/messages?topic=a&tga=b HTTP/1.1 | 400",
+        "POST /api/v1/messages HTTP/1.1 | 400",
+        "nonsense | 400",
+      })
+  void whatCannotBeDoneIsSaid(String firstLine, int status) throws IOException {
+    String answer =
+        say(firstLine + "\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
+    assertThat(answer).startsWith("HTTP/1.1 " + status).contains("application/problem+json");
+  }
+
+  @Test
+  void aLongAddressIsRefused() throws IOException {
+    assertThat(say("POST /" + "x".repeat(20_000) + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 414");
+    assertThat(say("GET / HTTP/1.1\r\nHost: localhost\r\nX: " + "x".repeat(20_000) + "\r\n\r\n"))
+        .startsWith("HTTP/1.1 431");
+  }
+
+  @Test
+  void aLongBodyIsRefusedAndTheConnectionGoesOn() throws Exception {
+    Reply refused = client.raw("messages?topic=t", new byte[200_000]);
+    assertThat(refused.status()).isEqualTo(413);
+    assertThat(refused.text("detail")).contains("100000").contains("max-request-size");
+    assertThat(client.raw("messages?topic=t", new byte[10]).status()).isEqualTo(201);
+  }
+
+  /** Who has to ask before he sends a body is told before he does. */
+  @Test
+  void aClientMayAskFirst() throws IOException {
+    String head = " HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: ";
+    assertThat(say("POST /api/v1/messages?topic=t" + head + "999999\r\n\r\n"))
+        .startsWith("HTTP/1.1 413");
+    assertThat(say("POST /api/v1/messages?topic=t" + head + "2\r\nConnection: close\r\n\r\nhi"))
+        .startsWith("HTTP/1.1 100")
+        .contains("HTTP/1.1 201");
+  }
+
+  /** A refusal before the body ends the connection, and their SDK may then report only that. */
+  @Test
+  void alibabasSdkIsRefusedAfterItsBody() throws IOException {
+    String head = "POST /topics/t/messages HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n";
+    String packed = "Content-Encoding: gzip\r\nConnection: close\r\n";
+    assertThat(say(head + packed + "Content-Length: 2\r\n\r\nhi"))
+        .startsWith("HTTP/1.1 100")
+        .contains("HTTP/1.1 415");
+    assertThat(say(head + "Content-Length: 999999999\r\n\r\n")).startsWith("HTTP/1.1 413");
+  }
+
+  @Test
+  void aRequestThatDoesNotEndIsRefused() throws IOException {
+    String head = "POST /api/v1/messages?topic=t HTTP/1.1\r\nHost: localhost\r\n";
+    assertThat(say(head + "Content-Length: 9\r\n\r\nx"))
+        .startsWith("HTTP/1.1 408")
+        .contains("request-timeout");
+    assertThat(say(head + "Content-Length: 100001\r\n\r\nx")).startsWith("HTTP/1.1 413");
+  }
+
+  @Test
+  void requestsThatComeTogetherAreAnsweredInOrder() throws IOException {
+    StringBuilder requests = new StringBuilder();
+    for (int i = 0; i < 100; i++) {
+      requests
+          .append("POST /api/v1/messages?topic=pipe&key=")
+          .append(i)
+          .append(" HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n")
+          .append(i == 99 ? "Connection: close\r\n" : "")
+          .append("\r\nx");
+    }
+    String answers = say(requests.toString());
+    assertThat(answers.split("HTTP/1.1 201 ", -1)).hasSize(101);
+  }
+
+  @Test
+  void whoHasSaidAllGetsItsAnswers() throws IOException {
+    String message = "{\"topic\":\"last\",\"body\":\"x\"}";
+    String head = "POST /api/v1/messages HTTP/1.1\r\nHost: localhost\r\nContent-Length: ";
+    String request = head + message.length() + "\r\n\r\n" + message;
+    assertThat(say(request, true)).startsWith("HTTP/1.1 201");
+    assertThat(say(request + request, true).split("HTTP/1.1 201 ", -1)).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Content-Length: 9\r\n\r\nx",
+        "Transfer-Encoding: chunked\r\n\r\n9\r\nx",
+        "Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n"
+      })
+  void aBodyThatIsCutShortIsNoMessage(String rest) throws IOException {
+    assertThat(say(send("cut") + rest, true)).isEmpty();
+    String whole = send("whole") + "Content-Length: 1\r\n\r\nx";
+    assertThat(say(whole + send("cut") + rest, true).split("HTTP/1.1 ", -1)).hasSize(2);
+    assertThat(fixture.broker.topics().configured("cut")).isEmpty();
+  }
+
+  @Test
+  void aBodyMayComeInChunks() throws Exception {
+    String head = "Connection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
+    assertThat(say(send("chunks") + head + "2\r\nhi\r\n1;x=y\r\n!\r\n0\r\nX: y\r\n\r\n"))
+        .startsWith("HTTP/1.1 201");
+    assertThat(say(send("chunks") + head + "2\r\nhi\r\nno number\r\n")).startsWith("HTTP/1.1 400");
+    Reply received = client.post("groups/g/receive", "{\"topic\":\"chunks\"}");
+    assertThat(received.json().path("messages")).hasSize(1);
+    assertThat(received.json().path("messages").path(0).path("body").asString()).isEqualTo("hi!");
+  }
+
+  /** What is packed would be stored as if it were the message, and its end is not known. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"gzip | 400", "gzip, chunked | 501"})
+  void aPackedTransferIsRefused(String encoding, int status) throws IOException {
+    String head = send("packed") + "Transfer-Encoding: " + encoding + "\r\n\r\n";
+    assertThat(say(head + "0\r\n\r\n" + send("packed") + "\r\n"))
+        .startsWith("HTTP/1.1 " + status)
+        .containsOnlyOnce("HTTP/1.1 ");
+    assertThat(fixture.broker.topics().configured("packed")).isEmpty();
+  }
+
+  @Test
+  void aRequestNamesTheServerOnce() throws IOException {
+    String close = "Connection: close\r\n\r\n";
+    assertThat(say("GET /api/v1/checks/g HTTP/1.1\r\n" + close))
+        .startsWith("HTTP/1.1 400")
+        .contains("0 headers 'Host'");
+    assertThat(say(send("t") + "Host: elsewhere\r\n" + close)).startsWith("HTTP/1.1 400");
+    assertThat(say("GET /api/v1/checks/g HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200");
+  }
+
+  /** It has to be told that its connection goes on. */
+  @Test
+  void anOldClientMayKeepItsConnection() throws IOException {
+    String request = "GET /api/v1/checks/g HTTP/1.0\r\n";
+    assertThat(say(request + "Connection: keep-alive\r\n\r\n" + request + "\r\n"))
+        .containsOnlyOnce("connection: keep-alive")
+        .satisfies(answers -> assertThat(answers.split("HTTP/1.1 200 ", -1)).hasSize(3));
+  }
+
+  /** A page may send this without asking the server first. */
+  @Test
+  void pagesOfOthersAreRefused() throws IOException {
+    String request = "POST /api/v1/messages?topic=page HTTP/1.1\r\nConnection: close\r\n";
+    assertThat(say(request + "Host: localhost\r\nOrigin: http://evil.example\r\n\r\n"))
+        .startsWith("HTTP/1.1 403")
+        .contains("FOREIGN_PAGE");
+    assertThat(
+            say(
+                String.join(
+                    "\r\n",
+                    "GET /api/v1/checks/g HTTP/1.1",
+                    "Host: localhost",
+                    "Sec-Fetch-Site: cross-site",
+                    "Sec-Fetch-Mode: navigate",
+                    "Connection: close",
+                    "",
+                    "")))
+        .as("a link")
+        .startsWith("HTTP/1.1 403");
+    assertThat(say(request + "Host: evil.example\r\n\r\n"))
+        .startsWith("HTTP/1.1 403")
+        .contains("HOST_NOT_ALLOWED");
+    assertThat(fixture.broker.topics().configured("page")).isEmpty();
+  }
+
+  @Test
+  void aConsumerThatHangsUpGetsNothing() throws Exception {
+    assertThat(client.raw("messages?topic=hung", new byte[1]).status()).isEqualTo(201);
+    assertThat(client.post("groups/g/receive", "{\"topic\":\"hung\"}").status()).isEqualTo(200);
+    String wish = "{\"topic\":\"hung\",\"waitMs\":60000}";
+    try (Socket socket = new Socket(fixture.address().getAddress(), fixture.address().getPort())) {
+      socket.getOutputStream().write(receive(wish));
+      await().until(() -> fixture.server.statistics().get("receives-waiting") == 1);
+    }
+    await().until(() -> fixture.server.statistics().get("requests-in-flight") == 0);
+    assertThat(client.raw("messages?topic=hung", "second".getBytes(UTF_8)).status()).isEqualTo(201);
+    Reply other =
+        client.post("groups/g/receive", "{\"topic\":\"hung\",\"waitMs\":10000,\"max\":1}");
+    assertThat(other.json().path("messages").path(0).path("body").asString()).isEqualTo("second");
+  }
+
+  /** Also where that takes longer than clients have that are still sending at the end. */
+  @Test
+  void aSlowClientGetsAllOfItsLastAnswer() throws Exception {
+    try (HttpFixture patient = HttpFixture.with(Map.of("request-timeout", "2000"));
+        Socket socket = new Socket()) {
+      byte[] body = "x".repeat(4_000_000).getBytes(UTF_8);
+      assertThat(patient.client().raw("messages?topic=long", body).status()).isEqualTo(201);
+      socket.setReceiveBufferSize(64 * 1024);
+      socket.connect(patient.address());
+      String request = new String(receive("{\"topic\":\"long\"}"), ISO_8859_1);
+      socket
+          .getOutputStream()
+          .write(request.replace("Host:", "Connection: close\r\nHost:").getBytes(ISO_8859_1));
+      ByteArrayOutputStream answer = new ByteArrayOutputStream();
+      await()
+          .pollInterval(Duration.ofMillis(150))
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> {
+            byte[] part = socket.getInputStream().readNBytes(200_000);
+            answer.writeBytes(part);
+            return part.length < 200_000;
+          });
+      assertThat(answer.toString(UTF_8)).hasSizeGreaterThan(body.length).endsWith("\"}]}");
+    }
+  }
+
+  /** Its answers would fill the memory. */
+  @Test
+  void whoReadsNoAnswersIsAnsweredNoFurther() throws Exception {
+    try (HttpFixture careful = HttpFixture.with(Map.of());
+        Socket socket = new Socket()) {
+      byte[] body = "x".repeat(1_000_000).getBytes(UTF_8);
+      for (int i = 0; i < 8; i++) {
+        assertThat(careful.client().raw("messages?topic=heap", body).status()).isEqualTo(201);
+      }
+      socket.setReceiveBufferSize(4_096);
+      socket.connect(careful.address());
+      for (int i = 0; i < 8; i++) {
+        socket.getOutputStream().write(receive("{\"topic\":\"heap\",\"max\":1}"));
+      }
+      await().until(() -> careful.server.statistics().get("answers-unsent-bytes") > 0);
+      await()
+          .during(Duration.ofMillis(300))
+          .until(() -> careful.server.statistics().get("answers-unsent-bytes") < 2_000_000);
+    }
+  }
+
+  /** As one that has lost its power. */
+  @Test
+  void aClientThatTakesNothingIsGivenUp() throws Exception {
+    try (HttpFixture impatient = HttpFixture.with(Map.of("idle-timeout", "2000"));
+        Socket socket = new Socket()) {
+      for (int i = 0; i < 4; i++) {
+        byte[] body = "x".repeat(4_000_000).getBytes(UTF_8);
+        assertThat(impatient.client().raw("messages?topic=big", body).status()).isEqualTo(201);
+      }
+      socket.setReceiveBufferSize(4_096);
+      socket.connect(impatient.address());
+      for (int i = 0; i < 4; i++) {
+        socket.getOutputStream().write(receive("{\"topic\":\"big\"}"));
+      }
+      await().until(() -> impatient.server.statistics().get("answers-unsent-bytes") > 0);
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> impatient.server.statistics().get("answers-unsent-bytes") == 0);
+    }
+  }
+
+  @Test
+  void whoGuessesASecretWaits() throws Exception {
+    try (HttpFixture secured = HttpFixture.withUsers()) {
+      ApiClient guessing = secured.client().as("ann", "guess");
+      Reply stranger = secured.client().raw("messages?topic=t", new byte[1]);
+      assertThat(stranger.status()).isEqualTo(401);
+      assertThat(stranger.headers().firstValue("WWW-Authenticate")).isPresent();
+      for (int i = 0; i < 5; i++) {
+        assertThat(guessing.raw("messages?topic=t", new byte[1]).status()).isEqualTo(401);
+      }
+      Reply late = secured.client().as("ann", "secret-of-ann").raw("messages?topic=t", new byte[1]);
+      assertThat(late.status()).as("also who knows it").isEqualTo(429);
+      assertThat(late.headers().firstValue("Retry-After")).isPresent();
+    }
+  }
+
+  @Test
+  void aServerThatStopsAnswersThoseWhoWait() throws Exception {
+    try (HttpFixture stopping = HttpFixture.with(Map.of())) {
+      ApiClient waiting = stopping.client();
+      assertThat(waiting.raw("messages?topic=t", new byte[1]).status()).isEqualTo(201);
+      assertThat(waiting.post("groups/g/receive", "{\"topic\":\"t\"}").status()).isEqualTo(200);
+      CompletableFuture<Reply> answer =
+          CompletableFuture.supplyAsync(() -> {
+            try {
+              return waiting.post("groups/g/receive", "{\"topic\":\"t\",\"waitMs\":60000}");
+            } catch (IOException | InterruptedException e) {
+              throw new IllegalStateException(e);
+            }
+          });
+      await().until(() -> stopping.server.statistics().get("receives-waiting") == 1);
+      stopping.server.drain(Duration.ofSeconds(20));
+      assertThat(answer.join().json().path("messages").size()).isZero();
+      assertThat(stopping.server.endpoints()).isEmpty();
+    }
+  }
+}

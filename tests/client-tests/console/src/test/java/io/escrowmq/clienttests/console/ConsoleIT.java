@@ -1,0 +1,266 @@
+package io.escrowmq.clienttests.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+
+/** What an operator does in an evening, with one browser on one server. */
+@ParameterizedClass
+@MethodSource("io.escrowmq.clienttests.console.Engine#ofThisRun")
+final class ConsoleIT {
+
+  /** What is looked at, and what is there when it is. */
+  private static final Map<String, String> PAGES =
+      Map.ofEntries(
+          Map.entry("overview", "to acknowledge"),
+          Map.entry("transactions?state=PARKED", "transfer-1"),
+          Map.entry("sagas?key=trip-1", "trip-1"),
+          Map.entry("streams", "receipts"),
+          Map.entry("streams/receipts", "stopped in step"),
+          Map.entry("topics", "orders"),
+          Map.entry("topics/orders", "order-1"),
+          Map.entry("groups", "mailer"),
+          Map.entry("groups/mailer", "Queues"),
+          Map.entry("messages?topic=orders", "order-1"),
+          Map.entry("messages/mails/0/0", "visible"),
+          Map.entry("dead-letters/stock", "order-1"),
+          Map.entry("delayed", "time"),
+          Map.entry("cluster", "Connected clients"),
+          Map.entry("access", Evening.ADMIN),
+          Map.entry("audit", "Export"));
+
+  private static Evening evening;
+  private static Browser browser;
+
+  ConsoleIT(Engine engine) {
+    assertThat(engine).isNotNull();
+  }
+
+  @BeforeParameterizedClassInvocation
+  static void begin(Engine engine) throws Exception {
+    // First the browser: on a machine without one, nothing else is started.
+    browser = Browser.start();
+    evening = Evening.begin(engine.settings());
+    browser.at(evening.console());
+  }
+
+  @AfterParameterizedClassInvocation
+  static void end() throws Exception {
+    // Either is missing if it did not start.
+    if (browser != null) {
+      browser.close();
+    }
+    if (evening != null) {
+      evening.close();
+    }
+  }
+
+  @BeforeEach
+  void logIn() {
+    browser.open("overview");
+    browser.sees("EscrowMQ");
+    if (browser.shows(By.name("secret"))) {
+      logIn(Evening.ADMIN, Evening.SECRET);
+    }
+    browser.sees("Overview");
+  }
+
+  private static void logIn(String user, String secret) {
+    browser.write("user", user);
+    browser.enter("secret", secret);
+    browser.sees("Overview", user);
+  }
+
+  @Test
+  void findsAMessageByKeyAndShowsItAsText() {
+    browser.press("/");
+    browser.press("order-2", Keys.ENTER);
+    browser.click("orders · order-2");
+    browser.sees("order-2", "visible", "gave it up", "<b>gift</b>");
+  }
+
+  @Test
+  void aFilterWithoutMatchesSaysSoAndIsCleared() {
+    for (String page :
+        List.of(
+            "topics",
+            "groups",
+            "access",
+            "dead-letters",
+            "dead-letters/stock",
+            "cluster",
+            "messages/orders?topic=orders&text=zzz")) {
+      browser.open(page.contains("?") ? page : page + "?search=zzz");
+      browser.sees("Nothing matches “zzz”");
+    }
+    browser.open("transactions?state=PARKED&key=zzz");
+    browser.sees("Nothing matches “zzz”");
+    browser.open("audit?user=zzz");
+    browser.sees("Nothing matches “zzz”");
+    browser.open("delayed?topic=zzz");
+    browser.sees("Nothing matches “zzz”");
+    browser.open("groups?search=zzz");
+    browser.click("Clear the filter");
+    browser.sees("mailer");
+  }
+
+  @Test
+  void aFilterStaysOnThePageWhereItWasWritten() {
+    browser.open("groups");
+    browser.sees("mailer");
+    browser.open("topics");
+    browser.sees("orders");
+    browser.write(By.cssSelector(".filters input"), "zzz");
+    browser.back();
+    browser.sees("mailer");
+    assertThat(browser.page()).isEqualTo("groups");
+  }
+
+  @Test
+  void aTopicShowsWhoReadsItAndWhatIsInIt() {
+    browser.open("topics/orders");
+    browser.sees("/s in, ", "stock", "order-1", "order-3");
+    browser.enter("text", "ORDER-2");
+    browser.sees("order-2");
+    browser.seesNoMore("order-3");
+    browser.click("order-2");
+    browser.sees("visible", "<b>gift</b>");
+  }
+
+  @Test
+  void answersForAStepOfASagaAndTurnsItBack() {
+    browser.open("sagas");
+    browser.click("trip-1");
+    browser.click(By.cssSelector(".steps summary"));
+    browser.sees("being done", "<b>Oslo</b>", "command sent");
+    browser.click("Mark book-flight done…");
+    browser.write("answer", "{\"seat\":\"7A\"}");
+    browser.write("reason", "ticket 8");
+    browser.sees("saga answer --step=book-flight --outcome=done");
+    browser.click("Mark book-flight done");
+    browser.sees("7A", "flight done by admin: ticket 8");
+    browser.click("Turn back…");
+    browser.write("reason", "ticket 9");
+    browser.click("Turn back");
+    browser.sees("turning back", "undo sent", "Mark book-hotel undone");
+  }
+
+  @Test
+  void skipsTheEventOfAParkedTaskAndResetsItsApplication() {
+    evening.parkStream("tips");
+    browser.open("streams");
+    browser.click("tips");
+    browser.sees("stopped in step tips-in", "NumberFormatException", "<b>gift</b>", "to tips-out");
+    browser.click("Skip…");
+    browser.sees("streams resume --task=tips-in@", "--skip tips");
+    browser.click("Skip");
+    browser.sees("1 task is resumed", "no instance");
+    browser.click("Reset…");
+    browser.sees("0 rows of state are forgotten");
+    browser.click("Reset");
+    browser.sees("tips is reset");
+  }
+
+  @Test
+  void showsWhatWaitsForADeviceAndEndsItsSession() {
+    evening.deviceLeaves("hall/<b>7</b>");
+    browser.open("devices?connected=false");
+    browser.click("hall/<b>7</b>");
+    browser.sees("valves/7/#", "has not come to: 1");
+    browser.click("End the session…");
+    browser.sees("device end --of=admin 'hall/<b>7</b>'");
+    browser.click("End the session");
+    browser.sees("has ended", "No device has a session");
+  }
+
+  @Test
+  void sendsADeadLetterAgain() throws Exception {
+    browser.open("dead-letters/stock");
+    browser.sees("Failed as often as it may", "order-1", "order-3");
+    browser.click(By.cssSelector("input[aria-label='Choose order-1']"));
+    browser.click("Send 1 again");
+    browser.sees("1 message is sent again", "Only to stock");
+    browser.write("reason", "ticket 5");
+    browser.click("Send again");
+    browser.sees("1 message was sent again");
+    assertThat(evening.stocked().poll(60, TimeUnit.SECONDS)).isEqualTo("order-1");
+  }
+
+  @Test
+  void resetsAnOffsetAfterItSaidWhatThatMeans() {
+    browser.open("groups/mailer");
+    browser.sees("0 messages behind", "Nobody consumes in this group");
+    browser.click("Reset offset");
+    browser.sees(Evening.LETTERS + " messages come again, 0 are skipped");
+    browser.write("reason", "ticket 6");
+    browser.click(By.cssSelector("dialog button.danger"));
+    browser.sees(Evening.LETTERS + " messages behind");
+  }
+
+  @Test
+  void settlesAParkedTransactionAndShowsItsRecord() {
+    browser.open("transactions?state=PARKED");
+    browser.click(By.cssSelector("a.row"));
+    browser.sees("parked", "questions used up", "transfer-1");
+    browser.click("Commit…");
+    browser.write("reason", "ticket 7: it is booked");
+    browser.click(By.cssSelector("dialog button.primary"));
+    browser.sees("committed", "by an operator, " + Evening.ADMIN, "ticket 7: it is booked");
+  }
+
+  @Test
+  void addsAUserWhoMayOnlyLook() {
+    browser.open("access");
+    browser.click("Add a user");
+    browser.write("name", "ann");
+    browser.write("secret", "ann-secret-1");
+    browser.click(By.cssSelector("dialog button.primary"));
+    browser.sees("User ann is there");
+    browser.open("audit");
+    browser.sees("user.create", "ann");
+    browser.tick("log-out");
+    logIn("ann", "ann-secret-1");
+    browser.open("groups/mailer");
+    browser.sees("mailer", "Queues");
+    assertThat(browser.text()).doesNotContain("Reset offset");
+    browser.tick("log-out");
+    browser.sees("Log in");
+  }
+
+  /** Also yesterday's times, which are longer, and on a phone. */
+  @Test
+  void everythingCanBeRead() {
+    browser.onAPhone(
+        Duration.ofDays(1),
+        () ->
+            PAGES.forEach((page, text) -> {
+              browser.open(page);
+              browser.sees(text);
+              assertThat(browser.unreadable()).as(page).isEmpty();
+            }));
+  }
+
+  @Test
+  void speaksChineseAndTurnsDark() {
+    String light = browser.style("background-color");
+    browser.tick("theme");
+    assertThat(browser.style("background-color")).isNotEqualTo(light);
+    browser.tick("language");
+    browser.sees("概览", "事务");
+    browser.tick("theme");
+    browser.tick("language");
+    browser.sees("Overview");
+    assertThat(browser.style("background-color")).isEqualTo(light);
+  }
+}

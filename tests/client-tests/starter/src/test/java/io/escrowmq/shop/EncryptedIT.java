@@ -1,0 +1,55 @@
+package io.escrowmq.shop;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.server.process.TestCertificates;
+import io.escrowmq.shop.ServerOfATestIT.Mill;
+import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.test.EscrowServer;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** A server that takes encrypted connections only, and an application with an SSL bundle. */
+final class EncryptedIT {
+
+  @TempDir private Path directory;
+
+  @Test
+  void anSslBundleIsEnough() throws Exception {
+    TestCertificates certificates = new TestCertificates(directory);
+    certificates.install("server");
+    try (EscrowServer server =
+            EscrowServer.start(
+                "escrowmq.remoting.tls=enforced",
+                "escrowmq.remoting.tls-certificate=" + certificates.certificate(),
+                "escrowmq.remoting.tls-key=" + certificates.key());
+        ConfigurableApplicationContext plain = application(server);
+        ConfigurableApplicationContext encrypted =
+            application(
+                server,
+                "--escrowmq.client.ssl.bundle=servers",
+                "--spring.ssl.bundle.pem.servers.truststore.certificate=file:"
+                    + certificates.authority())) {
+      encrypted.getBean(Mill.class).grind("salt", "rock salt");
+      encrypted.getBean(EscrowTemplate.class).send("salt", "sea salt");
+      server.topic("salt").hasTexts("rock salt", "sea salt");
+      assertThatThrownBy(() -> plain.getBean(EscrowTemplate.class).send("salt", "smuggled"))
+          .isInstanceOf(SendFailedException.class);
+    }
+  }
+
+  private static ConfigurableApplicationContext application(
+      EscrowServer server, String... settings) {
+    SpringApplication application = new SpringApplication(Mill.class);
+    String[] all = new String[settings.length + 3];
+    all[0] = "--escrowmq.client.servers=" + server.address();
+    all[1] = "--spring.sql.init.mode=always";
+    all[2] = "--spring.application.name=encrypted";
+    System.arraycopy(settings, 0, all, 3, settings.length);
+    return application.run(all);
+  }
+}

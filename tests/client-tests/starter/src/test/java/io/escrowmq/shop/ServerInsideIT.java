@@ -1,0 +1,38 @@
+package io.escrowmq.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.test.EscrowServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The library as tests of other projects have it. The server is inside only where it is built for
+ * applications ({@code -Papplications}), as {@code ./mq install} and {@code ./mq test --long} do.
+ */
+@Tag("campaign")
+final class ServerInsideIT {
+
+  private static final String JAR = "escrowmq.server.jar";
+
+  private final String ofThisBuild = System.getProperty(JAR);
+
+  @BeforeEach
+  void forget() {
+    System.clearProperty(JAR);
+  }
+
+  @AfterEach
+  void remember() {
+    System.setProperty(JAR, ofThisBuild);
+  }
+
+  @Test
+  void theServerInsideTheLibraryStarts() {
+    try (EscrowServer server = EscrowServer.start()) {
+      assertThat(server.topic("orders").messages()).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package io.escrowmq.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.spring.EscrowListener;
+import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.test.EscrowServer;
+import io.escrowmq.test.EscrowTest;
+import io.escrowmq.test.Request;
+import io.escrowmq.test.TestClock;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Tests of an application as its developer writes them. */
+final class ServerOfATestIT {
+
+  private static final Duration LONGER_THAN_A_DECISION = Duration.ofSeconds(20);
+
+  @SpringBootApplication
+  static class Mill {
+
+    private final EscrowTemplate messages;
+    private final JdbcTemplate sql;
+
+    Mill(EscrowTemplate messages, JdbcTemplate sql) {
+      this.messages = messages;
+      this.sql = sql;
+    }
+
+    @Transactional
+    public void grind(String topic, String grain) {
+      sql.update("insert into texts values (?)", grain);
+      messages.send(topic, grain);
+    }
+
+    public void grindLater(String topic, String grain, Duration delay) {
+      messages.to(topic).deliverAfter(delay).send(grain);
+    }
+
+    public List<String> ground(String grain) {
+      return sql.queryForList("select json from texts where json = ?", String.class, grain);
+    }
+  }
+
+  /** Not a part of the other application, which has whatever it finds in this package. */
+  @EnableAutoConfiguration
+  static class Early {
+
+    private final Queue<String> heard = new ConcurrentLinkedQueue<>();
+
+    Queue<String> heard() {
+      return heard;
+    }
+
+    @EscrowListener(topic = "seed", group = "early")
+    void hear(String text) {
+      heard.add(text);
+    }
+  }
+
+  @Nested
+  @EscrowTest
+  @SpringBootTest(
+      classes = Mill.class,
+      properties = {"spring.application.name=mill", "spring.sql.init.mode=always"})
+  class WithSpring {
+
+    @Autowired private Mill mill;
+
+    @Test
+    void theApplicationIsConnectedByItself(EscrowServer server) {
+      mill.grind("flour", "wheat");
+      server.topic("flour").hasTexts("wheat");
+    }
+
+    @Test
+    void timePassesAtOnce(EscrowServer server, TestClock clock) {
+      mill.grindLater("bread", "rye", Duration.ofHours(2));
+      clock.advance(Duration.ofMinutes(119));
+      server.topic("bread").isEmpty();
+      clock.advance(Duration.ofMinutes(2));
+      server.topic("bread").hasMessages(1);
+    }
+
+    @Test
+    void aRefusedMessageRollsItsTransactionBack(EscrowServer server) {
+      mill.grind("beer", "hops");
+      server.failNext(Request.SEND, 1);
+      assertThatThrownBy(() -> mill.grind("beer", "barley"))
+          .isInstanceOf(SendFailedException.class);
+      assertThat(mill.ground("barley")).isEmpty();
+      server.topic("beer").hasTexts("hops");
+    }
+
+    @Test
+    void aLostDecisionIsFoundOutLater(EscrowServer server, TestClock clock) {
+      mill.grind("oil", "olives");
+      server.topic("oil").hasTexts("olives");
+      server.failNext(Request.DECISION, Integer.MAX_VALUE);
+      mill.grind("oil", "rape");
+      server.topic("oil").hasTexts("olives");
+      server.failNext(Request.DECISION, 0);
+      clock.advance(LONGER_THAN_A_DECISION);
+      server.topic("oil").hasTexts("olives", "rape");
+    }
+
+    @Test
+    void messagesSurviveAKill(EscrowServer server) {
+      mill.grind("corn", "maize");
+      server.topic("corn").hasTexts("maize");
+      server.kill();
+      server.restart();
+      server.topic("corn").hasTexts("maize");
+    }
+  }
+
+  @Nested
+  @EscrowTest(settings = "escrowmq.topics.default-queues=3")
+  class WithoutSpring {
+
+    @Test
+    void anExpectationThatIsNotMetShowsTheTimeLine(EscrowServer server) {
+      assertThat(server.address()).startsWith("127.0.0.1:");
+      assertThatThrownBy(() -> server.topic("nothing").hasMessages(1))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContaining("expected in topic nothing: 1 messages")
+          .hasMessageContaining("What clients did:");
+    }
+
+    @Test
+    void anApplicationWaitsForItsServer(EscrowServer server) throws Exception {
+      server.kill();
+      int port = Integer.parseInt(server.address().replaceFirst(".*:", ""));
+      CompletableFuture<ConfigurableApplicationContext> starting;
+      try (ServerSocket nobody = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        starting =
+            CompletableFuture.supplyAsync(() ->
+                SpringApplication.run(
+                    Early.class, "--escrowmq.client.servers=" + server.address()));
+        nobody.accept().close();
+      }
+      server.restart();
+      try (ConfigurableApplicationContext application = starting.get(3, TimeUnit.MINUTES)) {
+        application.getBean(EscrowTemplate.class).send("seed", "oats");
+        await()
+            .atMost(Duration.ofSeconds(60))
+            .until(() -> application.getBean(Early.class).heard().contains("oats"));
+      }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.escrowmq.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.light.internal.SystemTls;
+import io.escrowmq.server.process.TestCertificates;
+import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.Outboxes;
+import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.TransactionMode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.AlgorithmParameters;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
+
+/** A process that sets up encryption as for the official client, with a certificate of its own. */
+final class SystemTlsIT {
+
+  @TempDir private Path directory;
+
+  @AfterEach
+  void forget() {
+    TlsSystemConfig.tlsEnable = false;
+    TlsSystemConfig.tlsClientCertPath = null;
+    TlsSystemConfig.tlsClientKeyPath = null;
+    TlsSystemConfig.tlsClientKeyPassword = null;
+  }
+
+  @Test
+  void theSettingsOfTheOfficialClientCount() throws Exception {
+    TestCertificates certificates = new TestCertificates(directory);
+    certificates.install("both");
+    SystemTls.trustOnly(certificates.authority());
+    TlsSystemConfig.tlsEnable = true;
+    TlsSystemConfig.tlsClientCertPath = certificates.certificate().toString();
+    TlsSystemConfig.tlsClientKeyPassword = "sesame";
+    SSLContext gateway = SSLContext.getInstance("TLS");
+    gateway.init(
+        SslBundle.of(
+                new PemSslStoreBundle(
+                    PemSslStoreDetails.forCertificate("file:" + certificates.certificate())
+                        .withPrivateKey("file:" + certificates.key()),
+                    null))
+            .getManagers()
+            .getKeyManagers(),
+        new TrustManager[] {SystemTls.trust()},
+        null);
+
+    for (Path key : List.of(certificates.key(), encrypted(certificates.key(), "sesame"))) {
+      TlsSystemConfig.tlsClientKeyPath = key.toString();
+      assertThat(whoConnectsTo(gateway)).isEqualTo("CN=both");
+    }
+  }
+
+  private static String whoConnectsTo(SSLContext gateway) throws IOException {
+    try (SSLServerSocket port =
+            (SSLServerSocket)
+                gateway
+                    .getServerSocketFactory()
+                    .createServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Outbox outbox =
+            Outboxes.create(
+                ServerAddress.of("127.0.0.1:" + port.getLocalPort()),
+                "shop",
+                TransactionMode.AFTER_COMMIT,
+                Optional.empty())) {
+      port.setNeedClientAuth(true);
+      Thread.ofVirtual().start(outbox::connect);
+      try (SSLSocket connection = (SSLSocket) port.accept()) {
+        return connection.getSession().getPeerPrincipal().getName();
+      }
+    }
+  }
+
+  private Path encrypted(Path plain, String password) throws Exception {
+    String algorithm = "PBEWithHmacSHA256AndAES_256";
+    Cipher cipher = Cipher.getInstance(algorithm);
+    cipher.init(
+        Cipher.ENCRYPT_MODE,
+        SecretKeyFactory.getInstance(algorithm)
+            .generateSecret(new PBEKeySpec(password.toCharArray())));
+    byte[] sealed =
+        cipher.doFinal(
+            Base64.getMimeDecoder().decode(Files.readString(plain).replaceAll("-----.*-----", "")));
+    AlgorithmParameters parameters = AlgorithmParameters.getInstance("PBES2");
+    parameters.init(cipher.getParameters().getEncoded());
+    String text =
+        Base64.getMimeEncoder()
+            .encodeToString(new EncryptedPrivateKeyInfo(parameters, sealed).getEncoded());
+    return Files.writeString(
+        directory.resolve("sealed.key"),
+        "-----BEGIN ENCRYPTED PRIVATE KEY-----\n"
+            + text
+            + "\n-----END ENCRYPTED PRIVATE KEY-----\n");
+  }
+}

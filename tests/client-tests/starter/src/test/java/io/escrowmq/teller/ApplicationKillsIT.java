@@ -1,0 +1,210 @@
+package io.escrowmq.teller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.dev.mariadb.DevMariaDb;
+import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.teller.Fate.Step;
+import io.escrowmq.test.EscrowServer;
+import io.escrowmq.test.EscrowTest;
+import io.escrowmq.test.StoredMessage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Two banks pay each other, and their applications are killed: between every two steps of their
+ * transactions, and whatever they are doing while the other one dies. Afterwards each payment that
+ * is in the books of one is a message, each message is in the books of the other, all of them once,
+ * and nothing else is.
+ */
+@EscrowTest(
+    settings = {
+      "escrowmq.transactions.check-first=1s",
+      "escrowmq.transactions.check-interval=1s",
+      // A namesake that does not know says so each second until the right one is back.
+      "escrowmq.transactions.check-max=0"
+    })
+final class ApplicationKillsIT {
+
+  private static final Duration END = Duration.ofMinutes(3);
+  private static final List<Step> STEPS =
+      List.of(Step.PAID, Step.HELD, Step.JOURNALED, Step.COMMITTING, Step.COMMITTED, Step.BOOKED);
+
+  /** Each third time both die. */
+  private static final int BOTH = 3;
+
+  @TempDir private Path directory;
+
+  /** How the two applications are set up. Both values of both are ordinary. */
+  private record Setup(boolean sameName, boolean sameDatabase) {
+
+    private static final List<Setup> ALL =
+        List.of(
+            new Setup(true, false),
+            new Setup(false, false),
+            new Setup(true, true),
+            new Setup(false, true));
+  }
+
+  /** Of applications with the same name, each is asked about transactions of the other one. */
+  @Test
+  void killsAtEachStepOnPostgres(EscrowServer server) throws Exception {
+    try (DevPostgres database = DevPostgres.start()) {
+      kill(server, "postgres", database::url, List.of(new Setup(true, false)), STEPS.size());
+    }
+  }
+
+  @Test
+  @Tag("mariadb")
+  void killsAtEachStepOnMariaDb(EscrowServer server) throws Exception {
+    try (DevMariaDb database = DevMariaDb.start()) {
+      kill(server, "maria", database::url, List.of(new Setup(true, false)), STEPS.size());
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  void aHundredKillsOnPostgres(EscrowServer server) throws Exception {
+    try (DevPostgres database = DevPostgres.start()) {
+      kill(server, "postgres", database::url, Setup.ALL, 20);
+    }
+  }
+
+  /** Needs a MariaDB, and long: nobody but people runs it. */
+  @Test
+  @Tag("campaign")
+  @Tag("mariadb")
+  void aHundredKillsOnMariaDb(EscrowServer server) throws Exception {
+    try (DevMariaDb database = DevMariaDb.start()) {
+      kill(server, "maria", database::url, Setup.ALL, 20);
+    }
+  }
+
+  /**
+   * Kills the applications of each setup.
+   *
+   * @param kind of database; a part of all names, because the server is the same
+   * @param databases URLs by their names
+   * @param steps at how many of them; there are more kills, see {@link #BOTH}
+   */
+  private void kill(
+      EscrowServer server,
+      String kind,
+      UnaryOperator<String> databases,
+      List<Setup> setups,
+      int steps)
+      throws Exception {
+    long seed = Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
+    System.out.println("application kills: replay with -Descrowmq.seed=" + seed);
+    Random random = new Random(seed);
+    TellerProcess tellers = new TellerProcess(directory);
+    rehearse(
+        tellers,
+        new Bank(
+            List.of("practice_" + kind),
+            "practice",
+            databases.apply("practice"),
+            server.address(),
+            tellers));
+    for (int i = 0; i < setups.size(); i++) {
+      Setup setup = setups.get(i);
+      String which = "_" + kind + i;
+      List<Bank> banks = new ArrayList<>();
+      for (List<String> names :
+          List.of(
+              List.of("north" + which, "south" + which),
+              List.of("south" + which, "north" + which))) {
+        String own = names.getFirst();
+        banks.add(
+            new Bank(
+                names,
+                setup.sameName() ? "teller" + which : own,
+                databases.apply(setup.sameDatabase() ? "shared" + which : own),
+                server.address(),
+                tellers));
+      }
+      try {
+        int kills = kill(banks, steps, random);
+        await()
+            .atMost(END)
+            .untilAsserted(() -> {
+              assertArrived(server, banks.getFirst(), banks.getLast());
+              assertArrived(server, banks.getLast(), banks.getFirst());
+            });
+        int payments = banks.getFirst().paid().size() + banks.getLast().paid().size();
+        System.out.println(setup + ": " + kills + " kills, " + payments + " payments");
+      } catch (TimeoutException e) {
+        throw new AssertionError("a step did not come: " + Files.readString(tellers.log()), e);
+      } finally {
+        banks.forEach(Bank::kill);
+      }
+    }
+  }
+
+  private static void rehearse(TellerProcess tellers, Bank alone) throws Exception {
+    alone.rehearse();
+    await().atMost(END).until(() -> !alone.booked().isEmpty());
+    alone.payNoMore();
+    alone.close();
+    assertThat(tellers.log()).content().contains("Connected to");
+    assertThat(tellers.home()).doesNotExist();
+  }
+
+  /**
+   * Has them pay, and die at so many steps.
+   *
+   * @return how many kills that were; both banks work, and pay no more
+   */
+  private static int kill(List<Bank> banks, int steps, Random random) throws Exception {
+    Queue<Step> fates = new ArrayDeque<>();
+    for (int i = 0; i < steps; i++) {
+      fates.add(STEPS.get(i % STEPS.size()));
+    }
+    for (Bank bank : banks) {
+      bank.open(fates.remove(), 1 + random.nextInt(20));
+    }
+    int kills = steps;
+    for (int died = 1; died <= steps; died++) {
+      CompletableFuture.anyOf(banks.getFirst().end(), banks.getLast().end())
+          .get(END.toSeconds(), TimeUnit.SECONDS);
+      Bank dead = banks.getFirst().isOpen() ? banks.getLast() : banks.getFirst();
+      Bank other = banks.getFirst() == dead ? banks.getLast() : banks.getFirst();
+      if (died % BOTH == 0 && other.isOpen()) {
+        other.kill();
+        kills++;
+        // Its step is still to come.
+        other.open(other.step(), 1 + random.nextInt(20));
+      }
+      dead.open(fates.isEmpty() ? Step.NEVER : fates.remove(), 1 + random.nextInt(20));
+    }
+    for (Bank bank : banks) {
+      bank.payNoMore();
+    }
+    return kills;
+  }
+
+  private static void assertArrived(EscrowServer server, Bank payer, Bank payee)
+      throws SQLException {
+    List<String> paid = payer.paid();
+    assertThat(paid).isNotEmpty();
+    assertThat(server.topic(payer.topic()).messages().stream().map(StoredMessage::text).sorted())
+        .containsExactlyElementsOf(paid);
+    assertThat(payee.booked()).containsExactlyElementsOf(paid);
+  }
+}

@@ -1,0 +1,206 @@
+package io.escrowmq.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.server.process.ServerCommand;
+import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Stores that earlier versions wrote open whole, and go on. A store that does not open any more
+ * needs a migration in its engine; what is in {@code src/test/resources/stores} is never changed.
+ */
+final class StoredDataIT {
+  private static final Path STORES = Path.of("src", "test", "resources", "stores");
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /** A packed folder with a backup in place of the store. */
+  static final String BACKUP = "backup.zip";
+
+  static final String BACKUP_NAME = "kept";
+
+  static List<Path> stores() throws IOException {
+    return packed(file -> !file.endsWith(BACKUP));
+  }
+
+  static List<Path> backups() throws IOException {
+    return packed(file -> file.endsWith(BACKUP));
+  }
+
+  private static List<Path> packed(Predicate<Path> wanted) throws IOException {
+    try (Stream<Path> files = Files.walk(STORES)) {
+      return files
+          .filter(file -> file.toString().endsWith(".zip"))
+          .filter(wanted)
+          .sorted()
+          .toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("backups")
+  void aBackupBecomesAStoreAgain(Path packed, @TempDir Path folder) throws Exception {
+    PackedStore.unpack(packed, folder);
+    Path data = folder.resolve("data");
+    String backup = data.resolve("backups").resolve(BACKUP_NAME).toString();
+    String printed =
+        ServerCommand.run(
+            ServerProcess.jar(), "restore", "--from", backup, "--to", "commitlog:" + data);
+    System.out.println(printed);
+    check(Engine.COMMITLOG, folder, "");
+  }
+
+  @ParameterizedTest
+  @MethodSource("stores")
+  void opensWholeAndGoesOn(Path store, @TempDir Path folder) throws Exception {
+    PackedStore.unpack(store, folder);
+    String name = store.getFileName().toString().replace(".zip", "");
+    Engine engine = Engine.titled(name);
+    if (!engine.isOnPostgres()) {
+      check(engine, folder, "");
+      return;
+    }
+    try (DevPostgres postgres = DevPostgres.start()) {
+      new IntakeRows(engine, postgres.url("public")).run(dump(folder));
+      check(engine, folder, postgres.url("mq"));
+    }
+  }
+
+  /** Without the lines that only {@code psql} understands. */
+  private static String dump(Path folder) throws IOException {
+    try (Stream<String> lines = Files.lines(folder.resolve("dump.sql"))) {
+      return lines.filter(line -> !line.startsWith("\\")).collect(Collectors.joining("\n"));
+    }
+  }
+
+  private static void check(Engine engine, Path folder, String postgres) throws Exception {
+    Path data = folder.resolve("data");
+    Properties remembered = new Properties();
+    try (Reader in = Files.newBufferedReader(folder.resolve("remembered.properties"))) {
+      remembered.load(in);
+    }
+    Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
+    try (ServerProcess server =
+            ServerProcess.startQuickly(jar, data, engine.settings(data, postgres));
+        Door door = new Door(server)) {
+      everythingIsThere(door, Files.readAllLines(folder.resolve("report.txt")));
+      whatWasDueIsDelivered(door);
+      transactionsAreDecided(door, remembered);
+      usersAreKnownAndQueuesGoOn(server, door);
+      server.stop();
+    }
+    IntakeRows intake = new IntakeRows(engine, engine.intakeUrl(data, postgres));
+    assertThat(intake.rejected()).as("rejected rows of the intake").isOne();
+  }
+
+  private static void everythingIsThere(Door door, List<String> written) throws Exception {
+    Collection<String> found = StoreReport.of(door);
+    assertThat(found).as("what the server that wrote the store said about it").containsAll(written);
+    assertThat(found.stream().filter(line -> line.startsWith("message ")))
+        .as("no message that was not there")
+        .hasSize((int) written.stream().filter(line -> line.startsWith("message ")).count())
+        .hasSizeGreaterThan(StoreContent.ORDER_COUNT);
+  }
+
+  private static void whatWasDueIsDelivered(Door door) throws Exception {
+    for (Map.Entry<String, Integer> due :
+        Map.of(StoreContent.DELAYED, 1, StoreContent.ENQUEUED, 2, "%25RETRY%25" + Door.GROUP, 1)
+            .entrySet()) {
+      await(due.getKey())
+          .atMost(PATIENCE)
+          .until(() -> messages(door, due.getKey()), due.getValue()::equals);
+    }
+    assertThat(bodies(door, StoreContent.DELAYED)).containsExactly("delayed");
+    assertThat(new Popping(door, StoreContent.POPPERS, StoreContent.POPPED).pop(2))
+        .as("what was handed out and not acknowledged comes again")
+        .extracting(message -> new String(message.getBody(), StandardCharsets.UTF_8))
+        .containsExactly("popped 0");
+  }
+
+  private static void transactionsAreDecided(Door door, Properties remembered) throws Exception {
+    List<String> before = bodies(door, StoreContent.PAYMENTS);
+    assertThat(before).containsExactly("committed", "joint-committed 0", "joint-committed 1");
+    StoreContent.end(door, half(remembered, "open"), StoreContent.COMMIT);
+    StoreContent.end(door, half(remembered, "committed"), StoreContent.COMMIT);
+    StoreContent.commitJoint(door, remembered.getProperty("joint-open"));
+    byHand(door, remembered.getProperty("open-by-hand.transactionId"), "rollback");
+    byHand(door, remembered.getProperty("parked.transactionId"), "commit");
+    assertThat(bodies(door, StoreContent.PAYMENTS))
+        .startsWith(before.toArray(String[]::new))
+        .endsWith("open", "joint-open 0", "joint-open 1", "parked")
+        .hasSize(before.size() + 4);
+    assertThat(door.get("/api/v1/transactions").path("transactions")).isEmpty();
+  }
+
+  private static void byHand(Door door, String key, String decision) throws Exception {
+    String handle =
+        door.get("/api/v1/transactions?key=" + key)
+            .path("transactions")
+            .path(0)
+            .path("handle")
+            .asString();
+    door.ask(
+        "POST",
+        "/api/v1/transactions/" + handle + "/decision",
+        "{\"decision\":\"%s\",\"reason\":\"the journal says so\"}".formatted(decision));
+  }
+
+  private static Map<String, String> half(Properties remembered, String name) {
+    return remembered.stringPropertyNames().stream()
+        .filter(key -> key.startsWith(name + "."))
+        .collect(
+            Collectors.toMap(
+                key -> key.substring(name.length() + 1), key -> remembered.getProperty(key)));
+  }
+
+  private static void usersAreKnownAndQueuesGoOn(ServerProcess server, Door door) throws Exception {
+    DefaultMQProducer app =
+        new DefaultMQProducer(
+            "apps", new AclClientRPCHook(new SessionCredentials("app", "app-secret")));
+    app.setNamesrvAddr(server.nameServer());
+    // Clients of one name share their connections, also with another server.
+    app.setInstanceName("app-" + server.nameServer());
+    app.setSendMsgTimeout(Door.TIMEOUT_MS);
+    app.start();
+    try {
+      SendResult sent =
+          app.send(
+              StoreContent.message(StoreContent.ORDERS, "next"),
+              door.queue(StoreContent.ORDERS, 0));
+      assertThat(sent.getQueueOffset()).isEqualTo(StoreContent.ORDER_COUNT / 2);
+    } finally {
+      Thread.ofVirtual().start(app::shutdown);
+    }
+  }
+
+  private static int messages(Door door, String topic) throws Exception {
+    return door.get("/api/v1/topics/" + topic).path("messages").asInt();
+  }
+
+  private static List<String> bodies(Door door, String topic) throws Exception {
+    return door.messages(door.queue(topic, 0)).stream()
+        .map(message -> new String(message.getBody(), StandardCharsets.UTF_8))
+        .toList();
+  }
+}

@@ -1,0 +1,207 @@
+package io.escrowmq.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.dev.mqtt.Collector;
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Greeting;
+import io.escrowmq.dev.mqtt.Meter;
+import io.escrowmq.dev.mqtt.Persistent;
+import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.server.process.ServerProcess;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Sessions, retained messages, wills and the state of QoS 2 outlive kills of the server: QoS 1
+ * loses nothing, and QoS 2 loses and doubles nothing; {@code -Descrowmq.rounds=10}.
+ */
+final class DeviceCampaignIT {
+
+  private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 100);
+  private static final String MQTT = "--escrowmq.mqtt.port=0";
+
+  @TempDir Path directory;
+
+  /** Where devices connect: to any of them. */
+  private final List<InetSocketAddress> servers = new CopyOnWriteArrayList<>();
+
+  @Test
+  void aKillLosesAndDoublesNothing() {
+    alone(1, false, "--escrowmq.storage.type=commitlog");
+  }
+
+  @ParameterizedTest
+  @Tag("campaign")
+  @ValueSource(strings = {"commitlog", "rocksdb"})
+  void onFiles(String storage) {
+    alone(ROUNDS, true, "--escrowmq.storage.type=" + storage);
+  }
+
+  @Test
+  @Tag("campaign")
+  void onPostgres() throws Exception {
+    try (DevPostgres database = DevPostgres.start()) {
+      alone(
+          ROUNDS,
+          true,
+          "--escrowmq.storage.type=jdbc",
+          "--escrowmq.storage.jdbc.url=" + database.url("devices"));
+    }
+  }
+
+  /** Whoever leads the first shard, which has the sessions, is killed. */
+  @Test
+  @Tag("campaign")
+  void onThreeServers() {
+    try (ReplicatedServers members =
+        ReplicatedServers.start(directory, ReplicatedServers.MEMBERS, MQTT)) {
+      members.awaitWell();
+      IntStream.range(0, ReplicatedServers.MEMBERS)
+          .forEach(it -> servers.add(addressOf(members.server(it))));
+      run(
+          ROUNDS,
+          true,
+          () -> {
+            int killed = members.killServerOf(0);
+            servers.set(killed, addressOf(members.server(killed)));
+          });
+      assertThat(members.server(1).get("/api/v1/devices?clientId=away"))
+          .contains("\"clientId\":\"away\"");
+    }
+  }
+
+  private void alone(int rounds, boolean awaitsWill, String... storage) {
+    List<String> settings = Stream.concat(Stream.of(storage), Stream.of(MQTT)).toList();
+    try (ServerProcess server =
+        ServerProcess.startQuickly(ServerProcess.jar(), directory.resolve("data"), settings)) {
+      servers.add(addressOf(server));
+      run(
+          rounds,
+          awaitsWill,
+          () -> {
+            server.kill();
+            server.restart();
+            servers.set(0, addressOf(server));
+          });
+    }
+  }
+
+  private static InetSocketAddress addressOf(ServerProcess server) {
+    String[] address = server.endpoint("mqtt").split(":", -1);
+    return new InetSocketAddress(address[0], Integer.parseInt(address[1]));
+  }
+
+  private InetSocketAddress any() {
+    return servers.get(ThreadLocalRandom.current().nextInt(servers.size()));
+  }
+
+  private static ConditionFactory await(String what) {
+    return Awaitility.await(what).atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(10));
+  }
+
+  private Device connect(Greeting greeting) {
+    return await("a connection")
+        .ignoreException(UncheckedIOException.class)
+        .until(
+            () -> {
+              Device device = Device.greeting(any(), greeting);
+              device.welcome();
+              return device;
+            },
+            Objects::nonNull);
+  }
+
+  /**
+   * Two meters and two collectors go on through all kills; a third is away during all of them.
+   *
+   * @param awaitsWill whether to wait the half minute until the will of a client that stays away
+   */
+  private void run(int rounds, boolean awaitsWill, Runnable kill) {
+    try (Collector exact = new Collector(this::any, Greeting.of("exact").durable(), "meters/#", 2);
+        Collector plain =
+            new Collector(this::any, new Greeting(4, "plain").durable(), "meters/+", 1);
+        Collector away = new Collector(this::any, Greeting.of("away").durable(), "meters/once", 2);
+        Meter once = new Meter(this::any, new Greeting(4, "once").durable(), "meters/once", 2);
+        Meter often = new Meter(this::any, Greeting.of("often").durable(), "meters/often", 1);
+        Device absent = connect(Greeting.of("away").resuming().with(0x11, 86_400L));
+        Device vanishing =
+            connect(Greeting.of("vanishing").will("wills/vanishing", "gone", true))) {
+      assertThat(absent.subscribe("meters/once", 0x22).code()).isEqualTo(2);
+      absent.disconnect();
+      vanishing.retain("state/before", "kept");
+      List.of(exact, plain).forEach(Persistent::start);
+      await("subscriptions").until(() -> exact.isSubscribed() && plain.isSubscribed());
+      List.of(once, often).forEach(Persistent::start);
+      for (int round = 0; round < rounds; round++) {
+        int before = 50 + ThreadLocalRandom.current().nextInt(300);
+        int goal = once.acknowledged() + before;
+        // The kill meets them at full speed; the start that follows needs the processor.
+        once.hurryFor(before + 300);
+        often.hurryFor(3 * (before + 300));
+        await("messages in round " + round)
+            .until(() -> once.acknowledged() >= goal || !once.faults().isEmpty());
+        kill.run();
+      }
+      List<Integer> ofOnce = IntStream.range(0, once.finish()).boxed().toList();
+      List<Integer> ofOften = IntStream.range(0, often.finish()).boxed().toList();
+      away.resume();
+      for (Collector collector : List.of(exact, plain, away)) {
+        assertHas(collector, "meters/once", ofOnce);
+      }
+      assertHas(exact, "meters/often", ofOften);
+      assertHas(plain, "meters/often", ofOften);
+      assertThat(List.of(exact.numbers("meters/once").size(), away.numbers("meters/once").size()))
+          .containsOnly(ofOnce.size());
+      assertThat(List.of(exact, plain, away, once, often)).flatMap(Persistent::faults).isEmpty();
+      assertRetained(ofOnce.getLast(), awaitsWill);
+      System.out.println(
+          rounds
+              + " kills, "
+              + ofOnce.size()
+              + " messages with QoS 2 and "
+              + ofOften.size()
+              + " with QoS 1");
+    }
+  }
+
+  private static void assertHas(Collector collector, String path, List<Integer> all) {
+    await("the last message to " + path)
+        .pollInterval(Duration.ofMillis(100))
+        .until(() -> collector.has(path, all.getLast()) || !collector.faults().isEmpty());
+    assertThat(collector.faults()).isEmpty();
+    assertThat(collector.numbers(path).stream().distinct().toList()).isEqualTo(all);
+  }
+
+  private void assertRetained(int last, boolean awaitsWill) {
+    Map<String, String> expected =
+        new HashMap<>(Map.of("meters/once", Integer.toString(last), "state/before", "kept"));
+    if (awaitsWill) {
+      expected.put("wills/vanishing", "gone");
+    }
+    expected.forEach((path, text) -> {
+      try (Device device = connect(Greeting.of(""))) {
+        device.subscribe(path, 1);
+        assertThat(device.take().text()).as(path).isEqualTo(text);
+      }
+    });
+  }
+}

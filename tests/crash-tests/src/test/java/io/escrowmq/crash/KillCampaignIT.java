@@ -1,0 +1,71 @@
+package io.escrowmq.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.crash.KillCampaign.Clients;
+import io.escrowmq.dev.mariadb.DevMariaDb;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class KillCampaignIT {
+
+  @TempDir Path directory;
+
+  /** In every build the contract kit kills the other engines. */
+  @Test
+  void killsUnderMixedLoadLoseNothing() throws Exception {
+    List<String> storage = engine("commitlog");
+    assertThat(new KillCampaign(directory, storage, 2, seed(), Clients.REMOTING).run()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @Tag("campaign")
+  @ValueSource(strings = {"commitlog", "rocksdb"})
+  void twoHundredKillsUnderMixedLoadLoseNothing(String storage) throws Exception {
+    assertThat(new KillCampaign(directory, engine(storage), 200, seed(), Clients.REMOTING).run())
+        .isEmpty();
+  }
+
+  /** The clients are killed too; order holds within each message group. */
+  @Test
+  @Tag("campaign")
+  void killsUnderGrpcLoadLoseAndReorderNothing() throws Exception {
+    List<String> storage = engine("commitlog");
+    assertThat(new KillCampaign(directory, storage, 2, seed(), Clients.GRPC).run()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @Tag("campaign")
+  @ValueSource(strings = {"commitlog", "rocksdb"})
+  void aHundredKillsUnderGrpcLoadLoseAndReorderNothing(String storage) throws Exception {
+    assertThat(new KillCampaign(directory, engine(storage), 100, seed(), Clients.MANY_GRPC).run())
+        .isEmpty();
+  }
+
+  @Test
+  @Tag("mariadb")
+  void killsUnderMixedLoadLoseNothingOnMariaDb() throws Exception {
+    try (DevMariaDb database = DevMariaDb.start()) {
+      List<String> storage =
+          List.of(
+              "--escrowmq.storage.type=jdbc",
+              "--escrowmq.storage.jdbc.url=" + database.url("kills"));
+      assertThat(new KillCampaign(directory, storage, 10, seed(), Clients.REMOTING).run())
+          .isEmpty();
+    }
+  }
+
+  private static List<String> engine(String storage) {
+    return List.of("--escrowmq.storage.type=" + storage);
+  }
+
+  private static long seed() {
+    return Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
+  }
+}

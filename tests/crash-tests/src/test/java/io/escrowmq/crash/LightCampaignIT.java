@@ -1,0 +1,98 @@
+package io.escrowmq.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With the light client nothing is lost and nothing stored twice; {@code -Descrowmq.rounds=10}. */
+final class LightCampaignIT {
+
+  private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 100);
+
+  @TempDir Path directory;
+
+  @Test
+  void aKillOfEachLosesAndDoublesNothing() throws Exception {
+    assertThat(alone(1, "--escrowmq.storage.type=commitlog")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @Tag("campaign")
+  @ValueSource(strings = {"commitlog", "rocksdb"})
+  void onFiles(String storage) throws Exception {
+    assertThat(alone(ROUNDS, "--escrowmq.storage.type=" + storage)).isEmpty();
+  }
+
+  @Test
+  @Tag("campaign")
+  void onPostgres() throws Exception {
+    try (DevPostgres database = DevPostgres.start()) {
+      assertThat(
+              alone(
+                  ROUNDS,
+                  "--escrowmq.storage.type=jdbc",
+                  "--escrowmq.storage.jdbc.url=" + database.url("light")))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  void onThreeServers() throws Exception {
+    try (ReplicatedServers servers = ReplicatedServers.start(directory)) {
+      servers.awaitEachAtItsMember();
+      for (String topic : List.of(MixedLoad.PLAIN, MixedLoad.DELAYED, MixedLoad.TRANSACTIONAL)) {
+        servers
+            .server(0)
+            .ask("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":2}");
+      }
+      LightCampaign campaign = new LightCampaign(servers.nameServers());
+      assertThat(
+              campaign.run(ROUNDS, round -> killLeader(servers, round % ReplicatedServers.MEMBERS)))
+          .isEmpty();
+    }
+  }
+
+  static Duration killLeader(ReplicatedServers servers, int member) {
+    long before = System.nanoTime();
+    servers.server(member).kill();
+    servers.awaitServedWithout(member);
+    Duration gap = Duration.ofNanos(System.nanoTime() - before);
+    servers.server(member).restart();
+    servers.awaitEachAtItsMember();
+    return gap;
+  }
+
+  private List<String> alone(int rounds, String... storage) throws Exception {
+    try (ServerProcess server = startAsking(directory, storage)) {
+      return new LightCampaign(server.nameServer()).run(rounds, killerOf(server));
+    }
+  }
+
+  /** One that asks about open transactions soon, and for ever. */
+  static ServerProcess startAsking(Path directory, String... storage) {
+    List<String> settings = new ArrayList<>(List.of(storage));
+    settings.add("--escrowmq.transactions.check-first=1s");
+    settings.add("--escrowmq.transactions.check-interval=1s");
+    settings.add("--escrowmq.transactions.check-max=0");
+    return ServerProcess.startQuickly(ServerProcess.jar(), directory.resolve("data"), settings);
+  }
+
+  static LightCampaign.Killer killerOf(ServerProcess server) {
+    return _ -> {
+      server.kill();
+      server.restart();
+      return Duration.ZERO;
+    };
+  }
+}

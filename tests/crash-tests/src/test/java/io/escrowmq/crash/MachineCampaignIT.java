@@ -1,0 +1,51 @@
+package io.escrowmq.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * As long as one likes: {@code -Descrowmq.rounds=300 -Descrowmq.minutes=180 -Descrowmq.seed=1}. How
+ * long faults last is drawn between {@code escrowmq.fault-least-ms} and {@code
+ * escrowmq.fault-most-ms}. The machine should have nothing else to do, or the times say nothing.
+ */
+final class MachineCampaignIT {
+
+  private static final MachineCampaign.Limits LIMITS =
+      new MachineCampaign.Limits(
+          Integer.getInteger("escrowmq.rounds", 10),
+          Duration.ofMinutes(Long.getLong("escrowmq.minutes", 30)),
+          Duration.ofSeconds(5),
+          Duration.ofSeconds(15));
+
+  /** With the servers' logs, which say why. */
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  @Tag("campaign")
+  @Timeout(value = 10, unit = TimeUnit.HOURS)
+  void whateverHappensToMachinesNothingIsLostAndAllAreBackInStep() throws Exception {
+    boolean possible =
+        System.getProperty("user.name").equals("root") && Files.exists(Path.of("/usr/sbin/nft"));
+    if (!possible) {
+      System.out.println(
+          "left out: MachineCampaignIT (faults of machines) needs root, iproute2, nftables,"
+              + " openssl and e2fsprogs");
+    }
+    assumeTrue(possible, "it makes networks and disks");
+    long seed = Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
+    Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
+    assertThat(new MachineCampaign(directory, jar, seed, LIMITS).run()).isEmpty();
+  }
+}

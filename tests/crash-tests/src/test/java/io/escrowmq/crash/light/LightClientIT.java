@@ -1,0 +1,258 @@
+package io.escrowmq.crash.light;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Outcome;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Sent;
+import io.escrowmq.light.Subscription;
+import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.Message;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The light client with a server of ours, and what only that one does. */
+final class LightClientIT extends LightContract {
+
+  private ServerProcess server;
+
+  @BeforeAll
+  void start(@TempDir Path directory) {
+    server =
+        ServerProcess.startQuickly(
+            ServerProcess.jar(),
+            directory.resolve("data"),
+            List.of(
+                "--escrowmq.transactions.check-first=1s",
+                "--escrowmq.transactions.check-interval=1s"));
+  }
+
+  @AfterAll
+  void stop() {
+    server.stop();
+    server.close();
+  }
+
+  @Override
+  String nameServer() {
+    return server.nameServer();
+  }
+
+  private EscrowClient member(Map<String, Outcome> journal) {
+    return EscrowClient.at(nameServer())
+        .transactions("shop", key -> journal.getOrDefault(key, Outcome.UNKNOWN))
+        .start();
+  }
+
+  @Test
+  void anotherMemberAnswersForTransactionsThatWereLeftOpen() throws Exception {
+    try (EscrowClient first = member(Map.of())) {
+      for (String key : List.of("dropped", "kept")) {
+        first.begin(key).sendAll(List.of(Outgoing.to(topic, key + 1), Outgoing.to(topic, key + 2)));
+      }
+    }
+    client.listen(listening, inbox::add);
+    try (EscrowClient _ = member(Map.of("kept", Outcome.COMMIT, "dropped", Outcome.ROLLBACK))) {
+      assertThat(next(2)).containsExactlyInAnyOrder("kept1", "kept2");
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .until(() -> server.get("/api/v1/transactions").contains("\"transactions\":[]"));
+    }
+    assertThat(server.get("/api/v1/topics/" + topic)).contains("\"messages\":2,\"queues\"");
+  }
+
+  @Test
+  void workThatOutlastsItsLeaseIsDoneOnce() throws Exception {
+    client.send(Outgoing.to(topic, "slow"));
+    CountDownLatch mayEnd = new CountDownLatch(1);
+    client.listen(
+        listening.lease(Duration.ofSeconds(4)),
+        message -> {
+          inbox.add(message);
+          mayEnd.await();
+        });
+    assertThat(next().attempt()).isOne();
+
+    assertThat(inbox.poll(5, TimeUnit.SECONDS)).as("a second delivery").isNull();
+    mayEnd.countDown();
+  }
+
+  @Test
+  void theLastAttemptMakesADeadLetter() throws Exception {
+    client.send(Outgoing.to(topic, "poison").property("amount", "2000"));
+    client.send(Outgoing.to(topic, "small").property("amount", "2"));
+    AtomicInteger attempts = new AtomicInteger();
+    client.listen(
+        listening.where("amount > 1000").retryAfter(Duration.ofMillis(1)),
+        _ -> {
+          throw new AssertionError("attempt " + attempts.incrementAndGet());
+        });
+    client.listen(Listening.to("%DLQ%g-" + topic, "mourners"), inbox::add);
+
+    assertThat(next().text()).isEqualTo("poison");
+    assertThat(attempts).hasValue(17);
+  }
+
+  @Test
+  void inOrderAQueueChangesHandsBetweenBothClientsWithoutLossOrDisorder() throws Exception {
+    server.ask("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":4}");
+    Map<String, List<Integer>> byKey = new ConcurrentHashMap<>();
+    Set<String> lately = ConcurrentHashMap.newKeySet();
+    BiConsumer<String, String> note =
+        (who, text) -> {
+          byKey
+              .computeIfAbsent(text.substring(0, 1), _ -> new CopyOnWriteArrayList<>())
+              .add(Integer.parseInt(text.substring(1)));
+          lately.add(who);
+        };
+    AtomicInteger sent = new AtomicInteger();
+    Consumer<Set<String>> sendUntilHeardBy =
+        members ->
+            Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> {
+                  lately.clear();
+                  int number = sent.getAndIncrement();
+                  sendAll(
+                      numbers(4).stream()
+                          .map(key -> Outgoing.to(topic, key + number).orderedBy(key)));
+                  Awaitility.await()
+                      .atMost(PATIENCE)
+                      .until(() ->
+                          byKey.values().stream().filter(it -> it.contains(number)).count() == 4);
+                  return lately.equals(members);
+                });
+    DefaultMQPushConsumer official = new DefaultMQPushConsumer("g-" + topic);
+    official.setNamesrvAddr(nameServer());
+    official.setInstanceName(topic);
+    official.subscribe(topic, "*");
+    official.registerMessageListener(
+        (MessageListenerOrderly)
+            (all, _) -> {
+              all.forEach(one -> note.accept("official", new String(one.getBody(), UTF_8)));
+              return ConsumeOrderlyStatus.SUCCESS;
+            });
+
+    Subscription light =
+        client.listen(listening.byQueue().ordered(), it -> note.accept("light", it.text()));
+    sendUntilHeardBy.accept(Set.of("light"));
+    official.start();
+    try {
+      sendUntilHeardBy.accept(Set.of("light", "official"));
+      light.close();
+      sendUntilHeardBy.accept(Set.of("official"));
+    } finally {
+      Thread.ofVirtual().start(official::shutdown);
+    }
+
+    assertThat(byKey.values()).containsOnly(IntStream.range(0, sent.get()).boxed().toList());
+  }
+
+  @Test
+  void anOperatorMovesAGroupPastTheMessageThatHoldsItUp() throws Exception {
+    client.send(Outgoing.to(topic, "poison").orderedBy("one"));
+    client.listen(
+        listening.byQueue().ordered().retryAfter(Duration.ofHours(1)),
+        message -> {
+          inbox.add(message);
+          assertThat(message.text()).isNotEqualTo("poison");
+        });
+    assertThat(next().text()).isEqualTo("poison");
+
+    server.ask(
+        "POST",
+        "/api/v1/groups/g-" + topic + "/offset-resets",
+        "{\"topic\":\"" + topic + "\",\"to\":\"LATEST\"}");
+    client.send(Outgoing.to(topic, "next").orderedBy("one"));
+
+    assertThat(next().text()).isEqualTo("next");
+  }
+
+  @Test
+  void byQueueAMessageThatIsNotFinishedKeepsTheOffsetBeforeIt() throws Exception {
+    sendAll(numbers(20).stream().map(number -> Outgoing.to(topic, number).orderedBy("one")));
+    Subscription first =
+        client.listen(
+            listening.byQueue(),
+            message -> {
+              inbox.add(message);
+              if (message.text().equals("7")) {
+                new CountDownLatch(1).await();
+              }
+            });
+    assertThat(next(20)).containsExactlyInAnyOrderElementsOf(numbers(20));
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":13"));
+    Thread.currentThread().interrupt(); // it does not wait for the listener then
+    first.close();
+    assertThat(Thread.interrupted()).isTrue();
+
+    client.listen(listening.byQueue().ordered(), inbox::add);
+
+    assertThat(next(13)).isEqualTo(numbers(20).subList(7, 20));
+  }
+
+  @Test
+  void aWrongConditionIsTrouble() {
+    client.send(Outgoing.to(topic, "any"));
+    Subscription subscription = client.listen(listening.where("amount >"), inbox::add);
+
+    Awaitility.await().atMost(PATIENCE).until(() -> subscription.trouble().isPresent());
+    assertThat(subscription.trouble().orElseThrow().kind()).isEqualTo(ClientException.Kind.REFUSED);
+  }
+
+  @Test
+  void aRequestThatNobodyAnswersSaysThatItIsStored() {
+    client.send(Outgoing.to(topic, "first"));
+
+    assertThatThrownBy(() -> client.request(Outgoing.to(topic, "anybody?"), Duration.ofSeconds(3)))
+        .isInstanceOfSatisfying(
+            ClientException.class,
+            it -> assertThat(it.kind()).isEqualTo(ClientException.Kind.NO_REPLY));
+  }
+
+  @Test
+  void anIdempotencyKeyNamesAMessageForBothClients() throws Exception {
+    Outgoing payment = Outgoing.to(topic, "paid").idempotencyKey("p-17");
+    Sent first = client.send(payment);
+    assertThat(client.send(payment)).isEqualTo(first);
+    assertThatThrownBy(() -> client.send(Outgoing.to(topic, "other").idempotencyKey("p-17")))
+        .hasMessageContaining("another message has this key");
+
+    DefaultMQProducer official = official();
+    try {
+      Message again = new Message(topic, "paid".getBytes(UTF_8));
+      again.putUserProperty("EMQ_IDEMPOTENCY_KEY", "p-17");
+      assertThat(official.send(again).getTransactionId()).isEqualTo(first.id());
+    } finally {
+      Thread.ofVirtual().start(official::shutdown);
+    }
+    assertThat(server.get("/api/v1/topics/" + topic)).contains("\"messages\":1,\"queues\"");
+  }
+}

@@ -1,0 +1,86 @@
+package io.escrowmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.commandline.Cli;
+import io.escrowmq.dev.mqtt.Device;
+import io.escrowmq.dev.mqtt.Greeting;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** What operators see of devices and do about them: routes, commands, findings and metrics. */
+final class DevicesIT {
+
+  private static String mq(RunningServer server, String... words) {
+    StringWriter out = new StringWriter();
+    List<String> all = new ArrayList<>(List.of(words));
+    all.addAll(2, List.of("--server", server.url()));
+    int code =
+        Cli.run(new Cli(), new PrintWriter(out), new PrintWriter(out), all.toArray(String[]::new));
+    return code + "\n" + out;
+  }
+
+  private static Device connect(RunningServer server, Greeting greeting) {
+    Device device = Device.greeting(server.node().endpoints().get("mqtt"), greeting);
+    device.welcome();
+    return device;
+  }
+
+  @Test
+  void aSessionIsShownWithWhatWaitsForItAndCanBeEnded(@TempDir Path directory) throws Exception {
+    try (RunningServer server =
+            RunningServer.start(
+                directory, "--escrowmq.coap.enabled=true", "--escrowmq.coap.port=0");
+        Device away = connect(server, Greeting.of("hall/7").durable());
+        Device sender = connect(server, Greeting.of("sender"))) {
+      away.subscribe("valves/7", 1);
+      away.disconnect();
+      sender.publish("valves/7", "shut");
+
+      JsonNode listed = server.json("/api/v1/devices?connected=false").path("devices");
+      assertThat(listed).hasSize(1);
+      assertThat(listed.path(0).toString())
+          .contains(
+              "\"clientId\":\"hall/7\"", "\"behind\":1", "{\"filter\":\"valves/7\",\"qos\":1}");
+      assertThat(mq(server, "device", "list"))
+          .startsWith("0")
+          .containsPattern("hall/7 +- +away")
+          .containsPattern("sender +- +connected");
+      assertThat(mq(server, "device", "show", "hall/7"))
+          .containsPattern("behind +1")
+          .containsPattern("valves/7 +1");
+      assertThat(server.get("/api/v1/devices?limit=0").statusCode()).isEqualTo(400);
+      assertThat(server.get("/api/v1/devices?cursor=x").statusCode()).isEqualTo(400);
+
+      assertThat(mq(server, "device", "end", "--preview", "hall/7"))
+          .contains("would end", "up to 1 messages");
+      assertThat(mq(server, "device", "end", "--yes", "--reason=scrapped", "hall/7"))
+          .startsWith("0");
+      assertThat(mq(server, "device", "show", "hall/7"))
+          .doesNotStartWith("0")
+          .contains("There is no session hall/7");
+      assertThat(server.get("/api/v1/audit?action=device.end").body())
+          .contains("hall/7", "scrapped");
+
+      for (int i = 0; i < 3; i++) {
+        try (Device _ = connect(server, Greeting.of("Bob's"));
+            Device _ = connect(server, Greeting.of("Bob's"))) {
+          sender.ping();
+        }
+      }
+      assertThat(server.get("/api/v1/overview").body())
+          .contains("DEVICE_ID_SHARED", "device show 'Bob'\\\\''s'");
+      String metrics = server.get("/actuator/prometheus").body();
+      assertThat(metrics).contains("escrowmq_mqtt_messages_stored_total 1.0");
+      assertThat(metrics.lines().filter(line -> line.matches("# TYPE escrowmq_(mqtt|coap)_.*")))
+          .hasSizeGreaterThan(20)
+          .allMatch(line -> metrics.contains("# HELP " + line.split(" ", -1)[2] + " "));
+    }
+  }
+}

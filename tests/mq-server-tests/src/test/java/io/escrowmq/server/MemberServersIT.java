@@ -1,0 +1,94 @@
+package io.escrowmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.commandline.CliRun;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members come and go as operators type it, on servers that replicate. */
+final class MemberServersIT {
+
+  @TempDir private Path directory;
+
+  private static List<String> freeAddresses(int count) throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    try {
+      while (sockets.size() < count) {
+        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+      }
+      return sockets.stream().map(socket -> "127.0.0.1:" + socket.getLocalPort()).toList();
+    } finally {
+      for (ServerSocket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  private RunningServer start(String name, String member, List<String> members) {
+    return RunningServer.start(
+        directory.resolve(name),
+        "--escrowmq.storage.type=raft",
+        "--escrowmq.storage.raft.members=" + String.join(",", members),
+        "--escrowmq.storage.raft.address=" + member,
+        "--escrowmq.cluster.shards=1",
+        "--escrowmq.cluster.server-name=" + name);
+  }
+
+  private CliRun member(String server, String... arguments) {
+    List<String> all = new ArrayList<>(List.of("cluster", "member"));
+    all.addAll(List.of(arguments));
+    all.add("--data=" + directory.resolve(server));
+    return CliRun.of(all.toArray(String[]::new));
+  }
+
+  @Test
+  void aServerIsAddedAndRemovedFromTheCommandLine() throws IOException {
+    List<String> members = freeAddresses(3);
+    String first = members.getFirst();
+    String second = members.get(1);
+    try (RunningServer _ = start("one", first, List.of(first));
+        RunningServer _ = start("two", second, members)) {
+      CliRun added = member("one", "add", second, "--reason", "two are better");
+      assertThat(added.err()).isEmpty();
+      assertThat(added.out()).contains(second + " is a member and has everything.");
+      // The other server hears it from the leader, twice a second.
+      Awaitility.await("both servers to say the same")
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() ->
+              assertThat(member("two", "list").out())
+                  .containsPattern(first + " +one\\S* +votes")
+                  .containsPattern(second + " +two\\S* +votes"));
+
+      CliRun refused = member("two", "add", members.getLast());
+      assertThat(refused.code()).isEqualTo(2);
+      assertThat(refused.err()).contains("there is no new member at", "Start its server first");
+
+      // Typed on the one that goes: it passes it on to who leads.
+      assertThat(member("two", "remove", second).out()).contains("is no member any more");
+      Awaitility.await("the one that goes to know it")
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> {
+            CliRun status = CliRun.of("cluster", "status", "--data=" + directory.resolve("two"));
+            assertThat(status.code()).isEqualTo(1);
+            assertThat(status.out()).contains("was removed from the members", "two/raft first");
+          });
+      assertThat(
+              CliRun.of(
+                      "audit",
+                      "--action=member.",
+                      "--broker=escrowmq-0",
+                      "--data=" + directory.resolve("one"))
+                  .out())
+          .contains("member.add", "member.remove", "two are better");
+    }
+  }
+}

@@ -1,0 +1,364 @@
+package io.escrowmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.commandline.CliRun;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Single messages over REST and by command: looking, following, sending, dead letters. Each case
+ * has topics and groups of its own.
+ */
+final class MessagesIT {
+
+  private static final String MESSAGES = "/api/v1/messages";
+  private static final String LETTERS = "/api/v1/dead-letters";
+
+  @TempDir private static Path directory;
+  private static RunningServer server;
+
+  @BeforeAll
+  static void start() {
+    server = RunningServer.start(directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  @Test
+  void aTopicIsLookedThroughNewestFirst() throws Exception {
+    topic("browsed", 3);
+    for (int i = 0; i < 7; i++) {
+      SampleSend.send(broker(), "browsed", i % 3, "k" + i, "body " + i).join();
+    }
+    List<String> keys = new ArrayList<>();
+    String cursor = "";
+    do {
+      JsonNode page = server.json(MESSAGES + "?topic=browsed&limit=3" + cursor);
+      assertThat(page.path("complete").asBoolean()).isEqualTo(page.path("nextCursor").isNull());
+      page.path("messages").forEach(it -> keys.add(it.at("/keys/0").asString()));
+      String next = page.path("nextCursor").asString("");
+      cursor = next.isEmpty() ? "" : "&cursor=" + next;
+    } while (!cursor.isEmpty());
+    assertThat(keys).containsExactlyInAnyOrder("k0", "k1", "k2", "k3", "k4", "k5", "k6");
+    assertThat(keys.indexOf("k6")).isLessThan(keys.indexOf("k3"));
+
+    JsonNode queue = server.json(MESSAGES + "?topic=browsed&queue=0&offset=1&limit=1");
+    assertThat(queue.at("/messages/0/keys/0").asString()).isEqualTo("k3");
+    assertThat(queue.path("complete").asBoolean()).isFalse();
+    String after = "&cursor=" + queue.path("nextCursor").asString();
+    JsonNode rest = server.json(MESSAGES + "?topic=browsed&queue=0&offset=1" + after);
+    assertThat(rest.path("messages").size()).isEqualTo(1);
+    assertThat(rest.at("/messages/0/keys/0").asString()).isEqualTo("k6");
+    assertThat(rest.path("complete").asBoolean()).isTrue();
+    String none = "&from=2000-01-01T00:00:00Z&to=2000-01-02T00:00:00Z";
+    assertThat(server.json(MESSAGES + "?topic=browsed" + none).path("messages").isEmpty()).isTrue();
+  }
+
+  @Test
+  void aTopicIsSearchedForWhatIsInItsMessages() throws Exception {
+    topic("sought", 2);
+    for (String message :
+        List.of(
+            "{\"topic\":\"sought\",\"body\":\"a Gift for Zoë\"}",
+            "{\"topic\":\"sought\",\"body\":\"x\",\"keys\":[\"gift-17\"]}",
+            "{\"topic\":\"sought\",\"body\":\"x\",\"properties\":{\"kind\":\"GIFT\"}}",
+            "{\"topic\":\"sought\",\"body\":\"x\",\"tag\":\"bill\"}")) {
+      assertThat(server.request("POST", MESSAGES, message).statusCode()).isEqualTo(201);
+    }
+    JsonNode gifts = server.json(MESSAGES + "?topic=sought&search=gift");
+    assertThat(gifts.path("messages").size()).isEqualTo(3);
+    assertThat(gifts.path("complete").asBoolean()).isTrue();
+    assertThat(gifts.path("scanned").asLong()).isEqualTo(4);
+    assertThat(server.json(MESSAGES + "?topic=sought&search=kind%3Dgift").path("messages").size())
+        .isEqualTo(1);
+    assertThat(server.json(MESSAGES + "?topic=sought&search=zo%C3%AB").path("messages").size())
+        .isEqualTo(1);
+    assertThat(server.json(MESSAGES + "?topic=sought&search=TAGS").path("messages"))
+        .as("names that the system gives are no content")
+        .isEmpty();
+    JsonNode first = server.json(MESSAGES + "?topic=sought&search=gift&limit=1");
+    assertThat(first.path("complete").asBoolean()).isFalse();
+    assertThat(first.path("backTo").asString()).startsWith("20");
+    String rest = "&cursor=" + first.path("nextCursor").asString();
+    assertThat(server.json(MESSAGES + "?topic=sought&search=gift" + rest).path("messages").size())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void whatCannotBeLookedAtIsRefused() throws Exception {
+    topic("refusing", 1);
+    for (String wrong :
+        List.of(
+            "?topic=refusing&limit=501",
+            "?topic=refusing&limit=0",
+            "?topic=refusing&cursor=1-x-3",
+            "?topic=refusing&cursor=17",
+            "?topic=refusing&from=yesterday",
+            "?topic=refusing&queue=1",
+            "?topic=refusing&offset=1",
+            "?topic=refusing&queue=0&offset=-1",
+            "?topic=refusing&queue=0&offset=0&search=x",
+            "?topic=refusing&key=k&search=x",
+            "/refusing/-1/0")) {
+      HttpResponse<String> answer = server.get(MESSAGES + wrong);
+      assertThat(answer.statusCode()).as(wrong).isEqualTo(400);
+      assertThat(answer.body()).as(wrong).contains("INVALID_PARAMETER", "hint");
+    }
+    assertThat(server.get(MESSAGES + "?topic=nowhere").statusCode()).isEqualTo(404);
+    assertThat(server.get(MESSAGES + "/nowhere/0/0").statusCode()).isEqualTo(404);
+    assertThat(server.get(MESSAGES + "/refusing/0/0").body()).contains("MESSAGE_NOT_FOUND");
+  }
+
+  @Test
+  void aMessageIsSentByHandAndShown() throws Exception {
+    topic("tried", 1);
+    HttpResponse<String> sent =
+        server.request(
+            "POST",
+            MESSAGES,
+            """
+            {"topic":"tried","tag":"gold","keys":["a","b"],"body":"{\\"amount\\":10.50}",
+             "properties":{"colour":"red"}}\
+            """);
+    assertThat(sent.statusCode()).isEqualTo(201);
+    JsonNode receipt = new JsonMapper().readTree(sent.body());
+    assertThat(receipt.path("offset").asLong(-1)).isZero();
+
+    JsonNode shown = server.json(MESSAGES + "/tried/0/0");
+    assertThat(shown.path("uniqueId")).isEqualTo(receipt.path("uniqueId"));
+    assertThat(shown.path("tags").asString()).isEqualTo("gold");
+    assertThat(shown.path("keys").size()).isEqualTo(2);
+    assertThat(shown.at("/properties/colour").asString()).isEqualTo("red");
+    assertThat(shown.at("/preview/kind").asString()).isEqualTo("JSON");
+    assertThat(shown.at("/preview/text").asString()).isEqualTo("{\n  \"amount\": 10.50\n}");
+  }
+
+  @Test
+  void aMessageThatNobodyCouldSendIsRefused() throws Exception {
+    topic("strict", 1);
+    for (String wrong :
+        List.of(
+            "{\"topic\":\"strict\"}",
+            "{\"body\":\"x\"}",
+            "{\"topic\":\"strict\",\"body\":\"x\",\"properties\":{\"TRAN_MSG\":\"true\"}}",
+            "{\"topic\":\"strict\",\"body\":\"x\",\"properties\":{\"a\":null}}",
+            "{\"topic\":\"strict\",\"body\":\"x\",\"tag\":\"a\\u0001b\"}",
+            "{\"topic\":\"strict\",\"body\":\"x\",\"deliverAt\":\"soon\"}",
+            "{\"topic\":\"strict\",\"body\":\"x\",\"deliverAt\":\"2999-01-01T00:00:00Z\"}")) {
+      assertThat(server.request("POST", MESSAGES, wrong).statusCode()).as(wrong).isEqualTo(400);
+    }
+    String elsewhere = "{\"topic\":\"nowhere\",\"body\":\"x\"}";
+    assertThat(server.request("POST", MESSAGES, elsewhere).statusCode()).isEqualTo(404);
+    assertThat(server.json(MESSAGES + "?topic=strict").path("messages").isEmpty()).isTrue();
+  }
+
+  @Test
+  void delayedMessagesAreSeenBeforeTheyAreVisible() throws Exception {
+    topic("later", 1);
+    String at = java.time.Instant.now().plusSeconds(3_000).toString();
+    String wish = "{\"topic\":\"later\",\"body\":\"x\",\"deliverAt\":\"" + at + "\"}";
+    HttpResponse<String> sent = server.request("POST", MESSAGES, wish);
+    assertThat(sent.statusCode()).isEqualTo(201);
+    assertThat(sent.body()).doesNotContain("offset");
+    JsonNode delayed = server.json("/api/v1/delayed?topic=later");
+    assertThat(delayed.path("total").asLong()).isEqualTo(1);
+    assertThat(delayed.at("/messages/0/dueAt").asString())
+        .isEqualTo(at.replaceAll("(\\.\\d{3})\\d*Z", "$1Z"));
+    assertThat(server.json("/api/v1/delayed").path("total").asLong()).isEqualTo(1);
+    assertThat(server.get("/api/v1/delayed?cursor=x").statusCode()).isEqualTo(400);
+    assertThat(server.get("/api/v1/delayed?limit=9999").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void aLifeBeginsWithTheTransactionAndEndsWithTheGroups() throws Exception {
+    topic("lived", 1);
+    broker().operations().groups().createOrUpdate(GroupConfig.of("ahead", 16));
+    String handle = SampleSend.half(broker(), "lived", "t");
+    SampleSend.end(broker(), handle, Decision.COMMIT);
+    broker().offsets().commit("ahead", new QueueId("lived", 0), 1);
+    // The register hears of a decision a moment after the producer does.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> server.get(MESSAGES + "/lived/0/0/life").body().contains("HELD"));
+    JsonNode life = server.json(MESSAGES + "/lived/0/0/life");
+    assertThat(life.at("/steps/0/detail").asString()).contains("producers", handle);
+    assertThat(life.at("/steps/1/what").asString()).isEqualTo("STORED");
+    assertThat(life.at("/steps/1/detail").asString()).startsWith("committed by producer");
+    assertThat(life.path("groups").toString())
+        .isEqualTo("[{\"group\":\"ahead\",\"state\":\"CONSUMED\",\"attempts\":0}]");
+    assertThat(server.get(MESSAGES + "/lived/0/9/life").statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void deadLettersAreFoundAndSentAgainOnce() throws Exception {
+    dead("buried", "buriers", "first", "second", "third");
+    JsonNode groups = server.json(LETTERS + "?search=BURI");
+    assertThat(groups.at("/groups/0/group").asString()).isEqualTo("buriers");
+    assertThat(groups.at("/groups/0/messages").asLong()).isEqualTo(3);
+
+    JsonNode letters = server.json(LETTERS + "/buriers?search=SECOND");
+    assertThat(letters.path("total").asLong()).isEqualTo(3);
+    assertThat(letters.path("deadLetters").size()).isEqualTo(1);
+    JsonNode letter = letters.at("/deadLetters/0");
+    assertThat(letter.path("topic").asString()).isEqualTo("buried");
+    assertThat(letter.path("reason").asString()).isEqualTo("GIVEN_UP");
+    assertThat(letter.path("attempts").asInt()).isEqualTo(1);
+    assertThat(letter.has("resentAt")).isFalse();
+    assertThat(server.json(LETTERS + "/buriers/reasons").path("reasons").toString())
+        .startsWith("[{\"topic\":\"buried\",\"reason\":\"GIVEN_UP\",\"messages\":3,");
+
+    String resends = LETTERS + "/buriers/resends";
+    String second = "{\"messages\":[{\"queue\":0,\"offset\":1}]";
+    JsonNode preview = post(resends, second + ",\"preview\":true}", 200);
+    assertThat(preview.path("applied").asBoolean()).isFalse();
+    assertThat(preview.path("count").asLong()).isEqualTo(1);
+    assertThat(preview.path("to").asString()).isEqualTo("GROUP");
+    assertThat(post(resends, second + ",\"reason\":\"ticket 7\"}", 200).path("applied").asBoolean())
+        .isTrue();
+    assertThat(post(resends, second + "}", 409).path("code").asString()).isEqualTo("RESENT_BEFORE");
+    assertThat(server.json(LETTERS + "/buriers?search=second").at("/deadLetters/0").has("resentAt"))
+        .isTrue();
+    assertThat(server.get(MESSAGES + "/buried/0/1/life").body()).contains("RESENT", "ticket 7");
+    assertThat(server.get("/api/v1/audit?action=dead-letter.resend&subject=buriers").body())
+        .contains("ticket 7", "\"messages\":1");
+
+    String all = "{\"all\":{\"topic\":\"buried\"}";
+    assertThat(post(resends, all + ",\"expected\":1}", 409).path("code").asString())
+        .isEqualTo("MORE_THAN_EXPECTED");
+    JsonNode rest = post(resends, all + ",\"expected\":2}", 200);
+    assertThat(rest.path("count").asLong()).isEqualTo(2);
+    assertThat(rest.path("resentBefore").asLong()).isEqualTo(1);
+    assertThat(post(resends, all + ",\"again\":true}", 200).path("count").asLong()).isEqualTo(3);
+    assertThat(server.json("/api/v1/topics/%25RETRY%25buriers").path("messages").asLong())
+        .isEqualTo(6);
+  }
+
+  @Test
+  void aLetterWithTheWholeKeyComesFirstAndOnce() throws Exception {
+    dead("keyed", "keyers", "1", "11", "12", "2");
+    List<String> found = new ArrayList<>();
+    String cursor = "";
+    do {
+      JsonNode page = server.json(LETTERS + "/keyers?search=key-1&limit=1" + cursor);
+      page.path("deadLetters").forEach(it -> found.add(it.at("/keys/0").asString()));
+      cursor = page.has("nextCursor") ? "&cursor=" + page.path("nextCursor").asString() : "";
+    } while (!cursor.isEmpty());
+    assertThat(found).containsExactly("key-1", "key-12", "key-11");
+    assertThat(server.json(LETTERS + "/keyers?search=key-1&topic=other").path("deadLetters"))
+        .isEmpty();
+  }
+
+  @Test
+  void whatCannotBeSentAgainIsRefused() throws Exception {
+    dead("kept", "keepers", "only");
+    String resends = LETTERS + "/keepers/resends";
+    for (String wrong :
+        List.of(
+            "{}",
+            "{\"messages\":[]}",
+            "{\"messages\":[{\"queue\":0}]}",
+            "{\"messages\":[null]}",
+            "{\"messages\":[{\"queue\":-1,\"offset\":0}]}",
+            "{\"messages\":[{\"queue\":0,\"offset\":0}],\"all\":{}}",
+            "{\"all\":{},\"cursor\":\"9-9-9-9\"}",
+            "{\"all\":{\"from\":\"x\"}}")) {
+      post(resends, wrong, 400);
+    }
+    post(resends, "{\"messages\":[{\"queue\":0,\"offset\":1}]}", 404);
+    post(resends, "{\"messages\":[{\"queue\":5,\"offset\":0}]}", 404);
+    post(LETTERS + "/nobody/resends", "{\"all\":{}}", 404);
+    assertThat(server.get(LETTERS + "/nobody").statusCode()).isEqualTo(404);
+    assertThat(server.get(LETTERS + "/keepers?limit=0").statusCode()).isEqualTo(400);
+    assertThat(server.json(LETTERS + "/keepers").at("/deadLetters/0").has("resentAt")).isFalse();
+  }
+
+  @Test
+  void theCommandLineClientDoesTheSame() throws Exception {
+    String data = "--data=" + directory;
+    dead("shell", "shellers", "one", "two");
+    CliRun browsed = CliRun.of("message", "browse", "shell", data);
+    assertThat(browsed.code()).as(browsed.err()).isZero();
+    assertThat(browsed.out()).contains("OFFSET", "one", "two").doesNotContain("ORDERING KEY");
+    assertThat(CliRun.of("topic", "create", "shell-keyed", data).code()).isZero();
+    assertThat(
+            CliRun.of("message", "send", "shell-keyed", "2", "--ordering-key", "/home", data)
+                .code())
+        .isZero();
+    assertThat(CliRun.of("message", "browse", "shell-keyed", data).out())
+        .contains("ORDERING KEY", "/home");
+    CliRun found = CliRun.of("message", "browse", "shell", "--search", "ONE", data);
+    assertThat(found.code()).as(found.err()).isZero();
+    assertThat(found.out()).contains("one").doesNotContain("two", "more");
+    assertThat(CliRun.of("message", "show", "shell", "0", "0", data).out())
+        .contains("shellers", "dead", "one");
+    assertThat(CliRun.of("message", "send", "shell", "three", "--key", "k3", data).out())
+        .contains("offset 2");
+    assertThat(CliRun.of("message", "send", "shell", "four", "--ordering-key", "ann", data).code())
+        .isZero();
+    assertThat(CliRun.of("message", "show", "shell", "0", "3", data).out()).contains("four", "ann");
+    assertThat(CliRun.of("dead-letter", "list", data).out()).contains("shellers");
+    assertThat(CliRun.of("dead-letter", "show", "shellers", data).out())
+        .contains("given up", "two");
+    CliRun sent = CliRun.of("dead-letter", "resend", "shellers", "--all", "--yes", data);
+    assertThat(sent.code()).as(sent.err()).isZero();
+    assertThat(sent.out()).contains("2 dead letters", "again to group shellers");
+    CliRun twice = CliRun.of("dead-letter", "resend", "shellers", "0-0", data);
+    assertThat(twice.code()).isEqualTo(4);
+    assertThat(twice.err()).contains("--again");
+  }
+
+  private static BrokerServices broker() {
+    return server.node().broker();
+  }
+
+  private static void topic(String name, int queues) throws Exception {
+    String wish = "{\"name\":\"" + name + "\",\"queues\":" + queues + "}";
+    assertThat(server.request("POST", "/api/v1/topics", wish).statusCode()).isEqualTo(201);
+  }
+
+  /** Messages that the group gave up at once; it read its retry topic before. */
+  private static void dead(String topic, String group, String... bodies) throws Exception {
+    topic(topic, 1);
+    broker().operations().groups().createOrUpdate(GroupConfig.of(group, 16));
+    broker().offsets().commit(group, new QueueId("%RETRY%" + group, 0), 0);
+    QueueId queue = new QueueId(topic, 0);
+    for (String body : bodies) {
+      SampleSend.send(broker(), topic, "key-" + body, body).join();
+    }
+    for (Message message : broker().offsets().look(queue, 0, bodies.length)) {
+      broker()
+          .sending()
+          .sendBack(new SendBackRequest(group, message.position(), "", -1, OptionalInt.empty()))
+          .toCompletableFuture()
+          .join();
+    }
+    broker().offsets().commit(group, queue, bodies.length);
+  }
+
+  private static JsonNode post(String path, String body, int status) throws Exception {
+    HttpResponse<String> answer = server.request("POST", path, body);
+    assertThat(answer.statusCode()).as(body + " " + answer.body()).isEqualTo(status);
+    return new JsonMapper().readTree(answer.body());
+  }
+}

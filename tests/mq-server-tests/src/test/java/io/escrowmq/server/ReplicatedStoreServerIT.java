@@ -1,0 +1,132 @@
+package io.escrowmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.Broker;
+import io.escrowmq.commandline.CliRun;
+import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.spi.storage.QueueId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What a person types to bring a single server's data to servers that replicate, to back these up,
+ * and to get back from there. One member is enough for that.
+ */
+final class ReplicatedStoreServerIT {
+
+  private static final QueueId QUEUE = new QueueId("orders", 0);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  @TempDir private Path directory;
+  private String member = "";
+
+  @BeforeEach
+  void findPort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      member = "127.0.0.1:" + socket.getLocalPort();
+    }
+  }
+
+  private RunningServer startMember(Path data) {
+    return RunningServer.start(
+        data,
+        "--escrowmq.storage.type=raft",
+        "--escrowmq.storage.raft.members=" + member,
+        "--escrowmq.cluster.shards=2");
+  }
+
+  private static Broker firstShard(RunningServer server) {
+    return broker(server, "escrowmq-0");
+  }
+
+  private static Broker broker(RunningServer server, String name) {
+    EscrowCluster cluster = (EscrowCluster) server.context().getBean(NodeLifecycle.class).require();
+    return (Broker)
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(() -> cluster.brokerHere(name), found -> found.isPresent())
+            .orElseThrow();
+  }
+
+  private static void send(Broker broker, String key) throws Exception {
+    SampleSend.send(broker, QUEUE.topic(), key, "b").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private static CliRun run(String... command) {
+    CliRun run = CliRun.of(command);
+    assertThat(run.code()).as(run.err()).isZero();
+    return run;
+  }
+
+  private static void transactionsAreDecidedWhereverTheyAre(
+      Broker first, Broker second, String data) {
+    String here = SampleSend.half(first, QUEUE.topic(), "transfer-1");
+    String there = SampleSend.half(second, QUEUE.topic(), "transfer-2");
+    assertThat(run("tx", "list", "--key=transfer-2", data).out()).contains(there);
+    assertThat(run("tx", "show", there, data).out()).contains("half of transfer-2");
+    CliRun preview = run("tx", "rollback", "--all", "--state=held", "--preview", data);
+    assertThat(preview.out()).contains("would rollback 2 transactions");
+    String[] both = {"tx", "rollback", there, here, "--reason=r", "--as=ann@desk", "--yes", data};
+    assertThat(run(both).out()).contains("rollback: 2 transactions");
+    assertThat(run("tx", "list", data).out()).doesNotContain(here, there);
+  }
+
+  @Test
+  void dataGoesToServersThatReplicateIntoABackupAndBack() throws Exception {
+    Path data = directory.resolve("data");
+    try (RunningServer single = RunningServer.start(data, "--escrowmq.storage.type=commitlog")) {
+      send(single.node().broker(), "alone");
+    }
+    CliRun copied = run("storage", "copy", "--from", "commitlog:" + data, "--to", "raft:" + data);
+    assertThat(copied.out()).contains(" 1 messages ", "start this server on raft:" + data);
+
+    try (RunningServer server = startMember(data)) {
+      send(firstShard(server), "replicated");
+      CliRun made = run("backup", "--to", "monday", "--verify", "--data=" + data);
+      assertThat(made.out()).contains(" of the shards [0,1], verified, in ");
+      send(firstShard(server), "later");
+
+      // What the single server had is on the first broker, until somebody says more.
+      Broker second = broker(server, "escrowmq-1");
+      assertThat(second.topics().configured(QUEUE.topic())).isEmpty();
+      run("topic", "create", QUEUE.topic(), "--data=" + data);
+      assertThat(second.topics().configured(QUEUE.topic())).isPresent();
+      transactionsAreDecidedWhereverTheyAre(firstShard(server), second, "--data=" + data);
+    }
+
+    String backup = data.resolve("backups").resolve("monday").toString();
+    Path next = directory.resolve("next");
+    CliRun restored = run("restore", "--from", backup, "--to", "raft:" + next);
+    assertThat(restored.out()).contains("and the others without data");
+    try (RunningServer server = startMember(next)) {
+      assertThat(firstShard(server).offsets().bounds(QUEUE).max()).isEqualTo(2);
+      send(firstShard(server), "goes on");
+    }
+
+    String single = "commitlog:" + directory.resolve("single");
+    CliRun unclear = CliRun.of("restore", "--from", backup, "--to", single);
+    assertThat(unclear.code()).isEqualTo(4);
+    assertThat(unclear.err()).contains("--from-shard");
+    run("restore", "--from", backup, "--from-shard", "0", "--to", single);
+    CliRun stopped =
+        run(
+            "storage",
+            "copy",
+            "--from",
+            "raft:" + next,
+            "--from-shard",
+            "0",
+            "--to",
+            "rocksdb:" + next);
+    assertThat(stopped.out()).contains(" 3 messages ");
+  }
+}

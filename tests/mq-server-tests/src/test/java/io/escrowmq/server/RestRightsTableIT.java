@@ -1,0 +1,146 @@
+package io.escrowmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.spi.protocol.security.Acl;
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.PolicyEntry;
+import io.escrowmq.spi.protocol.security.PolicyEntry.Decision;
+import io.escrowmq.spi.protocol.security.ResourcePattern;
+import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Each route of the REST API as each kind of user, against the table that administrators read. A
+ * route that is not in the table, or whose answer is another, fails. On the same server each route
+ * as an operator to whom a topic is denied.
+ */
+final class RestRightsTableIT {
+
+  private static final Path PAGE = Path.of("..", "..", "docs", "operating", "rights.md");
+  private static final String TOPIC = "secret";
+  private static final String GROUP = "others";
+
+  /** In the order of the table's columns; the first does not log in. */
+  private static final List<String> USERS =
+      List.of(
+          "", "none", "sub", "pub", "owner", "look", "operate", "settle", "administer", "admin");
+
+  /** What a route needs to be understood. */
+  private static final Map<String, String> BODIES =
+      Map.of(
+          "POST /api/v1/topics", "{\"name\":\"secret\"}",
+          "POST /api/v1/transactions", "{\"group\":\"others\",\"key\":\"k\"}",
+          "POST /api/v1/transactions/{id}/messages",
+              "{\"group\":\"others\",\"sequence\":0,\"topic\":\"secret\",\"body\":\"x\"}",
+          "POST /api/v1/transactions/{id}/commit", "{\"group\":\"others\",\"messages\":[]}",
+          "POST /api/v1/transactions/{id}/rollback", "{\"group\":\"others\"}",
+          "POST /api/v1/checks/{group}/{handle}", "{\"decision\":\"commit\"}");
+
+  private final HttpClient client = HttpClient.newHttpClient();
+
+  @Test
+  void everyRouteIsAnsweredAsTheTableSays(@TempDir Path directory) throws Exception {
+    List<String> rows = new ArrayList<>();
+    try (RunningServer server =
+        RunningServer.start(
+            directory.resolve("data"),
+            "--escrowmq.security.enabled=true",
+            "--escrowmq.security.admin-user=admin",
+            "--escrowmq.security.admin-secret=admin-secret")) {
+      Authority authority = server.node().broker().authority();
+      user(authority, "none");
+      user(authority, "sub", Action.SUB);
+      user(authority, "pub", Action.PUB);
+      user(authority, "owner", Action.ALL);
+      operator(authority, "look", Role.LOOK);
+      operator(authority, "operate", Role.OPERATE);
+      operator(authority, "settle", Role.SETTLE);
+      operator(authority, "administer", Role.ADMIN);
+      for (String route : server.routes()) {
+        rows.add(row(server, route));
+      }
+      new DeniedTopic(server).isClosedOnEveryRoute();
+    }
+    Path actual = Path.of("target", "rights-rest.md");
+    Files.write(actual, rows);
+    assertThat(Files.readAllLines(PAGE).stream().filter(line -> line.matches("\\| [A-Z]+ /.*")))
+        .as("the rows of %s; those of this server are in %s", PAGE, actual.toAbsolutePath())
+        .containsExactlyElementsOf(rows);
+  }
+
+  private static void user(Authority authority, String name, Action... actions) {
+    Secret secret = new Secret(name + "-secret");
+    authority.users().create(new User(name, secret, User.Type.NORMAL, User.Status.ENABLED));
+    if (actions.length > 0) {
+      List<PolicyEntry> entries =
+          List.of("Topic:" + TOPIC, "Group:" + GROUP).stream()
+              .flatMap(it -> ResourcePattern.parse(it).stream())
+              .map(it -> new PolicyEntry(it, Set.of(actions), List.of(), Decision.ALLOW))
+              .toList();
+      authority.acls().put(new Acl(name, entries, List.of()));
+    }
+  }
+
+  private static void operator(Authority authority, String name, Role role) {
+    Secret secret = new Secret(name + "-secret");
+    authority
+        .users()
+        .create(new User(name, secret, User.Type.NORMAL, User.Status.ENABLED, Set.of(role)));
+  }
+
+  private String row(RunningServer server, String route) throws IOException, InterruptedException {
+    StringBuilder row = new StringBuilder("| " + route + " |");
+    for (String user : USERS) {
+      String handle = SampleSend.half(server.node().broker(), GROUP, TOPIC, route + user);
+      int status = status(server, route, handle, user);
+      row.append(status == 401 || status == 403 ? " |" : " yes |");
+    }
+    return row.toString();
+  }
+
+  private int status(RunningServer server, String route, String handle, String user)
+      throws IOException, InterruptedException {
+    String path =
+        route
+            .substring(route.indexOf(' ') + 1)
+            .replaceAll("\\{(handle|id)}", handle)
+            .replace("{scope}/{name}", "groups/" + GROUP)
+            .replace("{group}", GROUP)
+            .replaceAll("\\{.*?}|\\*\\*", TOPIC);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(server.url() + path + "?group=" + GROUP))
+            .header("Content-Type", "application/json")
+            .method(
+                route.substring(0, route.indexOf(' ')),
+                HttpRequest.BodyPublishers.ofString(
+                    Optional.ofNullable(BODIES.get(route)).orElse("{}")));
+    if (!user.isEmpty()) {
+      byte[] login = (user + ":" + user + "-secret").getBytes(StandardCharsets.UTF_8);
+      request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+    }
+    HttpResponse<InputStream> response = client.send(request.build(), BodyHandlers.ofInputStream());
+    response.body().close(); // some answers have no end
+    return response.statusCode();
+  }
+}

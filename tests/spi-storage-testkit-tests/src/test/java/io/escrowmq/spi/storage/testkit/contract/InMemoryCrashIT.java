@@ -1,0 +1,12 @@
+package io.escrowmq.spi.storage.testkit.contract;
+
+import io.escrowmq.spi.storage.testkit.EngineUnderTest;
+
+/** The reference engine passes the suite of the contract kit that kills a child JVM. */
+class InMemoryCrashIT extends CrashContract {
+
+  @Override
+  protected EngineUnderTest engine() {
+    return new MemoryEngine();
+  }
+}

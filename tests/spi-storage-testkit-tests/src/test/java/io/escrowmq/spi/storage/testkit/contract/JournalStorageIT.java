@@ -1,0 +1,12 @@
+package io.escrowmq.spi.storage.testkit.contract;
+
+import io.escrowmq.spi.storage.testkit.EngineUnderTest;
+
+/** The journal engine passes every suite: the kit can be passed by an engine with files. */
+class JournalStorageIT extends WholeContract {
+
+  @Override
+  protected EngineUnderTest engine() {
+    return new JournalEngine(JournalDefect.NONE);
+  }
+}

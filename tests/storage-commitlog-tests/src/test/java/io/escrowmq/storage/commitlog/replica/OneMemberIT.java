@@ -1,0 +1,50 @@
+package io.escrowmq.storage.commitlog.replica;
+
+import io.escrowmq.spi.storage.testkit.EngineUnderTest;
+import io.escrowmq.spi.storage.testkit.contract.AppendContract;
+import io.escrowmq.spi.storage.testkit.contract.AtomicityContract;
+import io.escrowmq.spi.storage.testkit.contract.DiskFaultContract;
+import io.escrowmq.spi.storage.testkit.contract.EngineSuites;
+import io.escrowmq.spi.storage.testkit.contract.HealthContract;
+import io.escrowmq.spi.storage.testkit.contract.HoldOrderContract;
+import io.escrowmq.spi.storage.testkit.contract.PreconditionContract;
+import io.escrowmq.spi.storage.testkit.contract.RestartContract;
+import io.escrowmq.spi.storage.testkit.contract.RetentionContract;
+import io.escrowmq.spi.storage.testkit.contract.SnapshotContract;
+import org.junit.jupiter.api.Nested;
+
+/** The suites of the contract kit that a replicated store answers in its own way. */
+class OneMemberIT extends EngineSuites {
+
+  @Override
+  protected EngineUnderTest engine() {
+    return new OneMemberEngine();
+  }
+
+  @Nested
+  class Append extends AppendContract {}
+
+  @Nested
+  class Atomicity extends AtomicityContract {}
+
+  @Nested
+  class DiskFault extends DiskFaultContract {}
+
+  @Nested
+  class Health extends HealthContract {}
+
+  @Nested
+  class HoldOrder extends HoldOrderContract {}
+
+  @Nested
+  class Precondition extends PreconditionContract {}
+
+  @Nested
+  class Restart extends RestartContract {}
+
+  @Nested
+  class Retention extends RetentionContract {}
+
+  @Nested
+  class Snapshot extends SnapshotContract {}
+}

@@ -1,0 +1,21 @@
+package io.escrowmq.storage.jdbc;
+
+import io.escrowmq.storage.jdbc.database.Schema;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/** Several servers on different nodes of a Galera cluster. */
+@Tag("mariadb")
+class GaleraSharedStoreIT extends SharedStoreContract {
+
+  @Override
+  Map<String, String> options(int server) {
+    return DatabaseEngine.galera(server).options(directory);
+  }
+
+  @Override
+  void runScript() {
+    String script = Schema.sharedScript("mariadb", PostgresServer.schemaOf(directory), 2);
+    MariaDbServer.execute(MariaDbServer.galeraUrlFor(directory, 0), script);
+  }
+}

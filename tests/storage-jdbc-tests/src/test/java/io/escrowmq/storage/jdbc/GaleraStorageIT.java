@@ -1,0 +1,116 @@
+package io.escrowmq.storage.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.dev.mariadb.DevGalera;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.storage.jdbc.database.Connections;
+import io.escrowmq.storage.jdbc.database.JdbcOptions;
+import io.escrowmq.storage.jdbc.database.Readers;
+import io.escrowmq.storage.jdbc.rows.Sql;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What the contract kit cannot know of Galera: its nodes come and go, and lag behind each other.
+ */
+@Tag("mariadb")
+class GaleraStorageIT extends WithoutLocksContract {
+
+  private final DevGalera galera = MariaDbServer.galera();
+
+  @Override
+  Map<String, String> options(int server) {
+    return DatabaseEngine.galera(server).options(directory);
+  }
+
+  @Override
+  void endSessions() {
+    String sessions = "select id from information_schema.processlist where db = ?";
+    try (Connection node = DriverManager.getConnection(galera.nodeUrl(0))) {
+      Sql sql = new Sql(node);
+      for (long id :
+          sql.list(sessions, row -> row.getLong(1), PostgresServer.schemaOf(directory))) {
+        // One that has ended meanwhile is no failure.
+        sql.execute(
+            "begin not atomic declare continue handler for 1094 begin end; kill " + id + "; end");
+      }
+    } catch (SQLException e) {
+      throw new IllegalStateException("the node did not end the sessions", e);
+    }
+  }
+
+  @Test
+  void aReadOnAnotherNodeSeesWhatWasJustAcknowledged() {
+    Bytes key = Bytes.utf8("balance");
+    try (Storage owner = open(0);
+        Readers elsewhere = new Readers(new Connections(JdbcOptions.of(options(1))))) {
+      JdbcTables rows = new JdbcTables(elsewhere, "mq_row");
+      for (int i = 0; i < 200; i++) {
+        Bytes value = Bytes.utf8("v" + i);
+        write(owner, new Mutation.Put("kit", key, value));
+        assertThat(rows.get("kit", key)).map(TableRow::value).contains(value);
+      }
+    }
+  }
+
+  @Test
+  void theOwnerGoesOnAtTheNextNodeWhenItsOwnIsKilled() {
+    try (Storage owner = open(0)) {
+      assertThat(append(owner, "before")).isZero();
+      galera.kill(0);
+      try {
+        assertThat(appendSoon(owner, "without it")).isEqualTo(1);
+      } finally {
+        galera.restart(0);
+      }
+    }
+    try (Storage again = open(0)) {
+      assertThat(append(again, "with it again")).isEqualTo(2);
+    }
+  }
+
+  /** Such a node takes connections, and would answer with what it had when it was cut off. */
+  @Test
+  void aNodeThatIsCutOffFromTheOthersIsLeft() {
+    Bytes key = Bytes.utf8("balance");
+    try (Storage owner = open(0)) {
+      write(owner, new Mutation.Put("kit", key, Bytes.utf8("old")));
+      isolate(1);
+      try {
+        assertThat(appendSoon(owner, "elsewhere")).isZero();
+        write(owner, new Mutation.Put("kit", key, Bytes.utf8("new")));
+        TableRow read =
+            await()
+                .atMost(SOON)
+                .ignoreExceptions()
+                .until(() -> owner.tables().get("kit", key).orElseThrow(), _ -> true);
+        assertThat(read.value().asUtf8()).isEqualTo("new");
+      } finally {
+        isolate(0);
+        await()
+            .atMost(SOON)
+            .ignoreExceptions()
+            .until(() -> !MariaDbServer.galeraUrlFor(directory, 0).isEmpty());
+      }
+    }
+  }
+
+  private void isolate(int on) {
+    MariaDbServer.execute(
+        galera.nodeUrl(0), "set global wsrep_provider_options = 'gmcast.isolate=" + on + "'");
+  }
+
+  /** Refusals are repeated, as clients do; had one been written, the offset would tell. */
+  private static long appendSoon(Storage storage, String text) {
+    return await().atMost(SOON).ignoreExceptions().until(() -> append(storage, text), _ -> true);
+  }
+}

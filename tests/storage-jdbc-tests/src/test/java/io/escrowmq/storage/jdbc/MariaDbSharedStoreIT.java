@@ -1,0 +1,21 @@
+package io.escrowmq.storage.jdbc;
+
+import io.escrowmq.storage.jdbc.database.Schema;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/** Several servers on one MariaDB. */
+@Tag("mariadb")
+class MariaDbSharedStoreIT extends SharedStoreContract {
+
+  @Override
+  Map<String, String> options(int server) {
+    return DatabaseEngine.mariaDb().options(directory);
+  }
+
+  @Override
+  void runScript() {
+    String script = Schema.sharedScript("mariadb", PostgresServer.schemaOf(directory), 2);
+    MariaDbServer.execute(MariaDbServer.urlFor(directory), script);
+  }
+}

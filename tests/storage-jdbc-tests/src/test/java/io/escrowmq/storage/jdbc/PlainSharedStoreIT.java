@@ -1,0 +1,19 @@
+package io.escrowmq.storage.jdbc;
+
+import io.escrowmq.storage.jdbc.database.Schema;
+import java.util.Map;
+
+/** Several servers on a database without advisory locks. */
+class PlainSharedStoreIT extends SharedStoreContract {
+
+  @Override
+  Map<String, String> options(int server) {
+    return DatabaseEngine.plain().options(directory);
+  }
+
+  @Override
+  void runScript() {
+    String script = Schema.sharedScript("postgresql-plain", PostgresServer.schemaOf(directory), 2);
+    PostgresServer.execute(PostgresServer.plainUrlFor(directory), script);
+  }
+}

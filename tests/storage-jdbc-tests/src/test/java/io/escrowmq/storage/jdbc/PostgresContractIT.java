@@ -1,0 +1,13 @@
+package io.escrowmq.storage.jdbc;
+
+import io.escrowmq.spi.storage.testkit.EngineUnderTest;
+import io.escrowmq.spi.storage.testkit.contract.WholeContract;
+
+/** The engine on PostgreSQL passes every suite of the contract kit. */
+class PostgresContractIT extends WholeContract {
+
+  @Override
+  protected EngineUnderTest engine() {
+    return DatabaseEngine.preparedPostgres();
+  }
+}

@@ -1,0 +1,107 @@
+package io.escrowmq.storage.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.storage.ShardLeases.ShardLease;
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.storage.jdbc.database.Schema;
+import io.escrowmq.storage.jdbc.database.SchemaNames;
+import io.escrowmq.storage.jdbc.database.SessionLocks;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** Several servers on one PostgreSQL. */
+class SharedStoreIT extends SharedStoreContract {
+
+  @Override
+  Map<String, String> options(int server) {
+    return DatabaseEngine.postgres().options(directory);
+  }
+
+  @Override
+  void runScript() {
+    PostgresServer.execute(url(), Schema.sharedScript("postgresql", schema(), 2));
+  }
+
+  /** They make what is missing in turns; at once, one in some dozens failed. */
+  @Test
+  @Override
+  void serversThatStartTogetherOnAnEmptyDatabaseAllStart() throws Exception {
+    List<CompletableFuture<SharedStore>> starting;
+    try (Connection earlier = DriverManager.getConnection(url());
+        Statement turn = earlier.createStatement()) {
+      assertThat(new SessionLocks.Postgres().takeTurn(earlier)).isTrue();
+      starting = startFour();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> {
+            try (ResultSet waiting =
+                turn.executeQuery(
+                    "select count(*) from pg_stat_activity where application_name ="
+                        + " 'escrowmq-schema' and query like 'select pg_try_advisory_lock%'")) {
+              return waiting.next() && waiting.getInt(1) == 4;
+            }
+          });
+    }
+    awaitStarted(starting);
+  }
+
+  @Test
+  void aTransactionThatAPausedServerLeftOpenDoesNotHoldItsHeirUp() throws Exception {
+    try (SharedStore store = share()) {
+      ShardLease first = store.leases().acquire(0, "paused", LONG).orElseThrow();
+      store.open(first).close();
+      String schema = SchemaNames.ofShard(schema(), 0);
+      // What a server leaves that is stopped between its first statement and its commit.
+      try (Connection stopped = DriverManager.getConnection(url());
+          Statement statement = stopped.createStatement()) {
+        stopped.setSchema(schema);
+        // The database notices a moment later that a connection was closed.
+        Awaitility.await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> new SessionLocks.Postgres().own(stopped));
+        stopped.setAutoCommit(false);
+        statement.executeUpdate(
+            "insert into mq_group select group_no + 1, epoch, last_position + 1, last_version,"
+                + " last_queue_id, store_ms, visible_messages, visible_bytes, holds from mq_group"
+                + " order by group_no desc limit 1");
+        assertThat(store.leases().renew(first, "", OVER)).isTrue();
+
+        try (Storage heir = store.open(store.leases().acquire(0, "heir", LONG).orElseThrow())) {
+          assertThat(append(heir, "m0").join().outcome(0).queueOffset()).isZero();
+        }
+      }
+    }
+  }
+
+  @Test
+  void anEmbeddedDatabaseCannotBeShared() {
+    assertThatThrownBy(() ->
+            new JdbcStorageProvider()
+                .share(
+                    settings(Map.of("url", "jdbc:h2:file:" + directory.resolve("h2"))),
+                    StorageContext.system(),
+                    2))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("escrowmq.cluster.shards=0");
+  }
+
+  private String url() {
+    return PostgresServer.urlFor(directory);
+  }
+
+  private String schema() {
+    return PostgresServer.schemaOf(directory);
+  }
+}

@@ -1,0 +1,272 @@
+package io.escrowmq.storage.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.testkit.FaultyDisk;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import io.escrowmq.storage.raft.library.LoyalNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One shard's members, in one process, on real stores. */
+final class GroupIT {
+
+  private static final QueueId QUEUE = new QueueId("orders", 0);
+  private static final int BODY_BYTES = 20_000;
+
+  @TempDir private Path folder;
+
+  private static Mutation message() {
+    return new Mutation.Append(QUEUE, SampleMessages.sized(QUEUE, BODY_BYTES));
+  }
+
+  private static void write(TestGroup group, int messages) {
+    for (int i = 0; i < messages; i++) {
+      group.write(message());
+    }
+  }
+
+  /** A member's log is there a moment before what it says of its queues. */
+  private static void assertMessages(TestGroup group, int members, long atLeast) {
+    Awaitility.await()
+        .atMost(TestGroup.PATIENCE)
+        .untilAsserted(() -> {
+          long max = group.store(0).reads().log().bounds(QUEUE).max();
+          assertThat(max).isGreaterThanOrEqualTo(atLeast);
+          for (int member = 0; member < members; member++) {
+            assertThat(group.store(member).reads().log().bounds(QUEUE).max()).isEqualTo(max);
+            assertThat(group.store(member).reads().log().bounds(QUEUE).min()).isZero();
+          }
+        });
+  }
+
+  @Test
+  void anOnlyMemberLeadsItselfAlsoAfterARestart() {
+    try (TestGroup group = TestGroup.start(folder, 1)) {
+      assertThat(group.write(message()).outcome(0).result()).isEqualTo(Outcome.Result.APPLIED);
+      group.stop(0);
+      group.start(0);
+      assertThat(group.write(message()).outcome(0).queueOffset()).isPositive();
+    }
+  }
+
+  @Test
+  void whatTheLeaderWritesAllHave() {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      write(group, 20);
+      group.awaitEqual();
+      assertMessages(group, 3, 20);
+    }
+  }
+
+  @Test
+  void othersGoOnWithoutTheLeaderWhichFollowsWhenItIsBack() {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      write(group, 5);
+      int first = group.awaitLeader();
+      Storage old = group.store(first).storage();
+      group.stop(first);
+      assertThatThrownBy(() -> old.log().bounds(QUEUE)).isInstanceOf(StorageException.class);
+
+      write(group, 5);
+      assertThat(group.awaitLeader()).isNotEqualTo(first);
+      group.start(first);
+      group.awaitEqual();
+      assertMessages(group, 3, 10);
+    }
+  }
+
+  /** Else the first election of a member fails, and clients wait for the next one. */
+  @Test
+  void aMemberThatHasJustFollowedIsConnectedToAllThatVote() {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      int follower = (group.awaitLeader() + 1) % 3;
+      group.stop(follower);
+      group.start(follower);
+      List<Endpoint> members = group.settings(follower).members();
+      PeerId peer = GroupSettings.peer(members.get(follower));
+      boolean _ =
+          group.await(
+              "connections",
+              () ->
+                  NodeManager.getInstance().get("shard-0", peer) instanceof NodeImpl node
+                          && members.stream()
+                              .filter(it -> !it.equals(peer.getEndpoint()))
+                              .allMatch(it -> node.getRpcService().isConnected(it))
+                      ? true
+                      : null);
+    }
+  }
+
+  /** A leader answers reads without a question as long as nobody else can have been elected. */
+  @Test
+  void noMemberVotesAgainstALeaderThatItHears() {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      boolean _ =
+          group.await("a vote to be refused", () -> isElected(group, it -> it) ? null : true);
+      boolean _ =
+          group.await(
+              "a vote that the leader wants",
+              () -> isElected(group, LoyalNode::invited) ? true : null);
+      write(group, 1);
+    }
+  }
+
+  /** Whether one follower votes for the other one, whose log is the best. */
+  private static boolean isElected(TestGroup group, UnaryOperator<RequestVoteRequest> change) {
+    int leader = group.awaitLeader();
+    PeerId voter = group.peer((leader + 1) % 3);
+    RequestVoteRequest request =
+        RequestVoteRequest.newBuilder()
+            .setGroupId("shard-0")
+            .setServerId(group.peer((leader + 2) % 3).toString())
+            .setPeerId(voter.toString())
+            .setTerm(group.group(leader).proposer().map(Proposer::epoch).orElse(0L) + 1)
+            .setLastLogTerm(Long.MAX_VALUE)
+            .setLastLogIndex(Long.MAX_VALUE)
+            .setPreVote(false)
+            .build();
+    return NodeManager.getInstance().get("shard-0", voter) instanceof RaftServerService service
+        && service.handleRequestVoteRequest(change.apply(request))
+            instanceof RequestVoteResponse answer
+        && answer.getGranted();
+  }
+
+  @Test
+  void aMemberWithoutMajorityServesNothing() {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      write(group, 1);
+      int leader = group.awaitLeader();
+      Storage storage = group.store(leader).storage();
+      group.stop((leader + 1) % 3);
+      group.stop((leader + 2) % 3);
+      boolean _ =
+          group.await(
+              "the lonely member to give up",
+              () -> group.group(leader).leadership().isEmpty() ? true : null);
+      assertThatThrownBy(() -> storage.log().bounds(QUEUE)).isInstanceOf(StorageException.class);
+    }
+  }
+
+  /** The library has dropped what the member lacks: it comes from the others' commitlogs. */
+  @Test
+  void aMemberThatWasAwayForLongFetchesTheLogAndNeedNotReplayIt() {
+    var byBytesOnly = new GroupSettings.Timing(Duration.ofSeconds(2), 2 << 20, Duration.ofDays(1));
+    try (TestGroup group = new TestGroup(folder, FreePorts.find(3), byBytesOnly, SmallStores::of)) {
+      group.startAll();
+      write(group, 5);
+      group.awaitEqual();
+      int away = (group.awaitLeader() + 1) % 3;
+      long before = group.store(away).end();
+      group.stop(away);
+      write(group, 250); // 5 MB, two checkpoints
+      group.start(away);
+      group.awaitEqual();
+      assertThat(group.store(away).end()).isGreaterThan(before + 250 * BODY_BYTES);
+      assertMessages(group, 3, 255);
+      boolean _ =
+          group.await(
+              "a checkpoint of what was fetched",
+              () -> group.store(away).lastCheckpoint().end() > before + (2 << 20) ? true : null);
+    }
+  }
+
+  @Test
+  void aMemberWithoutRoomWaitsForIt() {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      write(group, 1);
+      int full = (group.awaitLeader() + 1) % 3;
+      group.stop(full);
+      FaultyDisk disk = new FaultyDisk(1);
+      group.start(full, new StorageContext(TimeSource.system(), disk));
+      group.awaitEqual();
+
+      disk.fullAfter(0);
+      write(group, 40); // several segments
+      StorageException.Full reason =
+          group.await("no room", () -> group.group(full).waitsForRoom().orElse(null));
+      assertThat(reason).hasMessageContaining("room");
+      boolean _ =
+          group.await(
+              "the description to say so",
+              () -> group.describe().contains("waits for room") ? true : null);
+      write(group, 5);
+
+      disk.heal();
+      group.awaitEqual();
+      boolean _ =
+          group.await(
+              "the member to have room",
+              () -> group.group(full).waitsForRoom().isEmpty() ? true : null);
+      assertMessages(group, 3, 46);
+    }
+  }
+
+  /** It has a vote and all entries, but cannot serve before its store has them too. */
+  @Test
+  void aMemberThatWaitsForRoomLeavesTheLeadToOthers() {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      write(group, 1);
+      int full = (group.awaitLeader() + 1) % 3;
+      group.stop(full);
+      FaultyDisk disk = new FaultyDisk(1);
+      group.start(full, new StorageContext(TimeSource.system(), disk));
+      group.awaitEqual();
+      disk.fullAfter(0);
+      write(group, 40);
+      var _ = group.await("no room", () -> group.group(full).waitsForRoom().orElse(null));
+
+      int leader = group.awaitLeader();
+      long epoch = group.group(leader).proposer().orElseThrow().epoch();
+      group.group(leader).handOver(epoch, Optional.of(group.peer(full)));
+      write(group, 5);
+      assertThat(group.awaitLeader()).isNotEqualTo(full);
+
+      disk.heal();
+      group.awaitEqual();
+      assertMessages(group, 3, 46);
+    }
+  }
+
+  @Test
+  void aLostDiskIsFilledFromTheOthers() throws IOException {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      write(group, 100);
+      group.awaitEqual();
+      int unlucky = group.awaitLeader();
+      group.stop(unlucky);
+      group.loseDisk(unlucky);
+      write(group, 5);
+      group.start(unlucky);
+      write(group, 5);
+      group.awaitEqual();
+      assertMessages(group, 3, 110);
+
+      // It counts again: with it and one of the others there is a majority.
+      group.stop((unlucky + 1) % 3);
+      write(group, 5);
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package io.escrowmq.storage.raft;
+
+import io.escrowmq.spi.storage.testkit.EngineUnderTest;
+import io.escrowmq.spi.storage.testkit.contract.WholeContract;
+import org.junit.jupiter.api.Tag;
+
+/** A group of three passes every suite of the contract kit. */
+@Tag("campaign")
+class TrioWholeContractIT extends WholeContract {
+
+  @Override
+  protected EngineUnderTest engine() {
+    return new GroupEngine(new TrioProvider());
+  }
+}

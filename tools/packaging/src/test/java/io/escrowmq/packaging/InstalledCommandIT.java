@@ -1,0 +1,83 @@
+package io.escrowmq.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.packaging.Commands.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The installed command, as far as it gets without programs. */
+final class InstalledCommandIT {
+
+  @TempDir private Path directory;
+  private Path mq;
+
+  @BeforeEach
+  void install() throws IOException {
+    Path dist = Commands.tree().resolve("tools/packaging/src/main/dist");
+    Path home = directory.resolve("home of mq");
+    Files.createDirectories(home.resolve("lib"));
+    Files.createDirectories(home.resolve("bin"));
+    Files.copy(dist.resolve("lib/mq.sh"), home.resolve("lib/mq.sh"));
+    Files.writeString(home.resolve("lib/version"), "1.2.3\nabc\n");
+    mq = Files.copy(dist.resolve("bin/mq"), home.resolve("bin/mq"));
+    Files.setPosixFilePermissions(mq, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  @Test
+  void isFoundThroughLinks() throws Exception {
+    Path link = Files.createSymbolicLink(directory.resolve("mq"), Path.of("home of mq/bin/mq"));
+    assertThat(Commands.succeed(link.toString(), "version")).isEqualTo("EscrowMQ 1.2.3\n");
+    assertThat(Commands.succeed(link.toString(), "help")).contains("config check [FILE]");
+  }
+
+  @Test
+  void whatNeedsASourceTreeSaysSo() throws Exception {
+    for (String command : new String[] {"demo", "test", "install", "bench", "package"}) {
+      Run run = Commands.run(Map.of(), mq.toString(), command);
+      assertThat(run.code()).isEqualTo(1);
+      assertThat(run.printed())
+          .isEqualTo(
+              "mq: " + command + " needs a source tree of EscrowMQ; this is an installation\n");
+    }
+    assertThat(Commands.run(Map.of(), mq.toString(), "nonsense").code()).isEqualTo(2);
+  }
+
+  @Test
+  void askingWhatInstallDoesInstallsNothing() throws Exception {
+    String tree = Commands.tree().resolve("mq").toString();
+    // Without a JDK it could not go on to build.
+    Map<String, String> noJava = Map.of("MQ_JAVA_HOME", directory.toString());
+    Run help = Commands.run(noJava, tree, "install", "--help");
+    assertThat(help.code()).isZero();
+    assertThat(help.printed()).contains("-Dmaven.repo.local=DIR");
+    assertThat(Commands.run(noJava, tree, "install", "--to").printed())
+        .startsWith("mq: install: unknown option --to");
+  }
+
+  @Test
+  void anotherJavaIsRefused() throws Exception {
+    Path old = Files.createDirectories(directory.resolve("jdk-17"));
+    Files.createDirectories(old.resolve("bin"));
+    Path java = Files.writeString(old.resolve("bin/java"), "#!/bin/sh\nexit 1\n");
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.writeString(old.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
+    Run run = Commands.run(Map.of("MQ_JAVA_HOME", old.toString()), mq.toString(), "doctor");
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.printed()).contains("MQ_JAVA_HOME=" + old + " is not a JDK 25");
+  }
+
+  @Test
+  void wrongOptionsAreNamedBeforeAnythingStarts() throws Exception {
+    Run unknown = Commands.run(Commands.java(), mq.toString(), "server", "--dta", "x");
+    assertThat(unknown.printed()).contains("unknown option --dta");
+    Run missing = Commands.run(Commands.java(), mq.toString(), "server", "--config", "none.yaml");
+    assertThat(missing.printed()).contains("none.yaml cannot be read");
+  }
+}

@@ -1,0 +1,51 @@
+package io.escrowmq.storage.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.dev.mariadb.DevMariaDb;
+import io.escrowmq.storage.jdbc.rows.Sql;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks on an installed MariaDB. */
+@Tag("mariadb")
+final class MariaDbCheckIT {
+
+  @TempDir private Path directory;
+
+  @Test
+  void aCheckPassesAndLeavesTheDatabaseEmptyForTheNext() throws SQLException {
+    try (DevMariaDb mariaDb = DevMariaDb.start()) {
+      String url = mariaDb.url("checked");
+      List<String> arguments =
+          List.of(
+              "--url",
+              url,
+              "--only",
+              "Trim,Snapshot,Rates",
+              "--measure",
+              "300ms",
+              "--report",
+              directory.resolve("report").toString());
+      Run run = Run.of(arguments);
+      assertThat(run.code()).as("%s", run).isZero();
+      assertThat(run.out()).containsPattern("dialect +mariadb");
+
+      try (Connection connection = DriverManager.getConnection(url)) {
+        Sql sql = new Sql(connection);
+        assertThat(sql.list("show tables", row -> row.getString(1))).isEmpty();
+        sql.execute("create table accounts (id int primary key)");
+      }
+      Run refused = Run.of(arguments);
+      assertThat(refused.code()).isEqualTo(ExitCode.CONFLICT);
+      assertThat(refused.err()).contains("the database checked is not empty: it has accounts");
+    }
+  }
+}
