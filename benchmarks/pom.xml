@@ -12,7 +12,7 @@
 
   <artifactId>benchmarks</artifactId>
   <name>EscrowMQ :: benchmarks</name>
-  <description>Load benchmarks, and what they measured.</description>
+  <description>Load benchmarks and their results.</description>
 
   <properties>
     <xlint.extra>,-cast,-rawtypes,-unchecked,-static</xlint.extra>
@@ -79,7 +79,7 @@
       <artifactId>h2</artifactId>
     </dependency>
     <dependency>
-      <!-- Has its own gRPC, Netty and Protobuf inside, under other names. -->
+      <!-- Contains shaded copies of gRPC, Netty and Protobuf. -->
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client-java</artifactId>
       <version>${rocketmq-client-java.version}</version>

@@ -12,11 +12,11 @@
 
   <artifactId>mq-server</artifactId>
   <name>EscrowMQ :: mq-server</name>
-  <description>The product: a Spring Boot application around one node.</description>
+  <description>The server: a Spring Boot application that runs one node.</description>
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before the Spring Boot list, which would otherwise decide these versions. -->
+      <!-- Imported before the Spring Boot BOM, which would otherwise determine these versions. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -64,13 +64,13 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <!-- The program runs it too, when its first word is "cli". The storage engines come along. -->
+      <!-- The server's jar runs the command line when the first argument is "cli". Also adds the storage engines. -->
       <groupId>io.escrowmq</groupId>
       <artifactId>command-line</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <!-- Files that it delivers to browsers. -->
+      <!-- The console's static files, which the server serves to browsers. -->
       <groupId>io.escrowmq</groupId>
       <artifactId>console</artifactId>
       <scope>runtime</scope>
@@ -126,7 +126,7 @@
     <finalName>mq-server</finalName>
     <plugins>
       <plugin>
-        <!-- java -jar target/mq-server.jar, with target/lib beside it: class loading from nested jars took a third of the start. -->
+        <!-- Run as java -jar target/mq-server.jar, with target/lib beside the jar: loading classes from nested jars takes a third of the startup time. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -152,7 +152,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- target/mq-server-testing.jar: what rules a server for a test. It is in no installation. -->
+            <!-- target/mq-server-testing.jar: the classes through which tests control a server. Not part of any installation. -->
             <id>testing</id>
             <phase>package</phase>
             <goals>

@@ -12,7 +12,7 @@
 
   <artifactId>spi-protocol</artifactId>
   <name>EscrowMQ :: spi-protocol</name>
-  <description>The protocol SPI: what a wire protocol implements and the broker services it may call.</description>
+  <description>The protocol SPI: the interfaces that a wire protocol implements, and the broker services that it may call.</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -37,13 +37,13 @@
       <artifactId>flyway-mysql</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- The drivers that may be shipped; others are dropped beside the server. -->
+    <!-- The drivers that may be redistributed. Operators copy other drivers into the installation. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
     <dependency>
-      <!-- Annotations of the PostgreSQL driver's classes, which the compiler wants to know. -->
+      <!-- The compiler needs the annotations on the PostgreSQL driver's classes. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
       <scope>provided</scope>

@@ -12,7 +12,7 @@
 
   <artifactId>storage-raft</artifactId>
   <name>EscrowMQ :: storage-raft</name>
-  <description>The replicated storage engine: servers agree on what each writes into its own commitlog.</description>
+  <description>The replicated storage engine: servers agree through Raft on the writes that each applies to its own commitlog.</description>
 
   <dependencies>
     <dependency>
@@ -57,7 +57,7 @@
       <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
-      <!-- The library's transport asks for these classes by name. -->
+      <!-- SOFAJRaft's transport loads these classes by name. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>

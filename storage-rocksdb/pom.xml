@@ -12,7 +12,7 @@
 
   <artifactId>storage-rocksdb</artifactId>
   <name>EscrowMQ :: storage-rocksdb</name>
-  <description>Storage engine with everything in RocksDB.</description>
+  <description>The storage engine that keeps all data in RocksDB.</description>
 
   <dependencies>
     <dependency>

@@ -12,12 +12,12 @@
 
   <artifactId>bench-kafka</artifactId>
   <name>EscrowMQ :: bench-kafka</name>
-  <description>Kafka's broker and the topologies of ./mq bench streams, written for Kafka Streams. Only that command needs them.</description>
+  <description>The Kafka broker and the Kafka Streams versions of the topologies of ./mq bench streams. Only that command needs them.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
     <kafka.version>4.4.0</kafka.version>
-    <!-- As Kafka Streams has it. -->
+    <!-- The version that Kafka Streams uses. -->
     <rocksdb.version>10.1.3</rocksdb.version>
   </properties>
 
@@ -33,7 +33,7 @@
       <version>${kafka.version}</version>
     </dependency>
     <dependency>
-      <!-- The compiler has to see what the broker's classes extend. -->
+      <!-- The compiler needs the supertypes of the broker's classes. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server</artifactId>
       <version>${kafka.version}</version>
@@ -52,7 +52,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The shared package as source: the module benchmarks would bring its libraries, with another RocksDB. -->
+        <!-- Compiles the shared package from source: a dependency on the module benchmarks would add its libraries, including a different RocksDB version. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>

@@ -4,13 +4,13 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Without a parent: what that manages is the server's, and would become the application's. -->
+  <!-- No parent: the parent manages the server's dependency versions, and applications would import them too. -->
   <groupId>io.escrowmq</groupId>
   <artifactId>escrowmq-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>EscrowMQ :: escrowmq-bom</name>
-  <description>The versions of everything that applications use of EscrowMQ.</description>
+  <description>The versions of all EscrowMQ artifacts for applications.</description>
 
   <dependencyManagement>
     <dependencies>

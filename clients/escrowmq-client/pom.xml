@@ -12,10 +12,10 @@
 
   <artifactId>escrowmq-client</artifactId>
   <name>EscrowMQ :: escrowmq-client</name>
-  <description>Transactions of several messages for applications, over the official client.</description>
+  <description>Multi-message transactions for applications that use the official RocketMQ client.</description>
 
   <properties>
-    <!-- The official client's connections are reached through methods that it calls deprecated, and offers no others. -->
+    <!-- The official client exposes its connections only through deprecated methods. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-inbox</artifactId>
   <name>EscrowMQ :: escrowmq-inbox</name>
-  <description>For applications with a database: the effects of a message happen once, and a journal of transactions. Plain JDBC, Java 17, no other library.</description>
+  <description>For applications with a database: an inbox that applies each message's effects exactly once, and a transaction journal. Plain JDBC, Java 17, no other library.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-openmessaging-core</artifactId>
   <name>EscrowMQ :: escrowmq-openmessaging-core</name>
-  <description>What the drivers of both lines of the OpenMessaging API have in common.</description>
+  <description>The code shared by the drivers for both versions of the OpenMessaging API.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

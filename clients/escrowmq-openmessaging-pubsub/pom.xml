@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-openmessaging-pubsub</artifactId>
   <name>EscrowMQ :: escrowmq-openmessaging-pubsub</name>
-  <description>The driver for applications written for OpenMessaging 2.2.1-pubsub.</description>
+  <description>The driver for applications that use OpenMessaging 2.2.1-pubsub.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

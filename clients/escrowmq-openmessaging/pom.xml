@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-openmessaging</artifactId>
   <name>EscrowMQ :: escrowmq-openmessaging</name>
-  <description>The driver for applications written for OpenMessaging 1.0.0-alpha, the written standard.</description>
+  <description>The driver for applications that use OpenMessaging 1.0.0-alpha, the version with a written specification.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

@@ -12,11 +12,11 @@
 
   <artifactId>escrowmq-saga</artifactId>
   <name>EscrowMQ :: escrowmq-saga</name>
-  <description>For applications: start sagas, and serve their steps with effects that happen once. Java 17.</description>
+  <description>For applications: starts sagas, and executes their steps with exactly-once effects. Java 17.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The simulation plays the server with its own rules. -->
+    <!-- The simulation runs the server's own saga rules. -->
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>

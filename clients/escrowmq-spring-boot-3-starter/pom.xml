@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-spring-boot-3-starter</artifactId>
   <name>EscrowMQ :: escrowmq-spring-boot-3-starter</name>
-  <description>Messages in a Spring Boot application by one dependency. Spring Boot 3.5, Java 17.</description>
+  <description>Adds EscrowMQ to a Spring Boot application with one dependency. Spring Boot 3.5, Java 17.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -38,7 +38,7 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-spring-boot-starter</artifactId>
       <version>${project.version}</version>
-      <!-- Spring and Jackson come from below, in the versions that belong to this Spring Boot. -->
+      <!-- Spring and Jackson are declared below, in the versions of this Spring Boot release. -->
       <exclusions>
         <exclusion>
           <groupId>org.springframework.boot</groupId>

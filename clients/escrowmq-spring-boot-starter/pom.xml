@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-spring-boot-starter</artifactId>
   <name>EscrowMQ :: escrowmq-spring-boot-starter</name>
-  <description>Messages in a Spring Boot application by one dependency. Spring Boot 4, Java 17.</description>
+  <description>Adds EscrowMQ to a Spring Boot application with one dependency. Spring Boot 4, Java 17.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -63,13 +63,13 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- Says in which order databases are prepared; where there is one, it is there. -->
+      <!-- Orders database initialization. Present in every application that has a database. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-sql</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- Tells threads of the reactive transaction that they work for. -->
+      <!-- Propagates the current reactive transaction to threads. -->
       <groupId>io.micrometer</groupId>
       <artifactId>context-propagation</artifactId>
     </dependency>
@@ -115,7 +115,7 @@
           <artifactId>spring-test</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Compiles the code that Spring generates ahead of time, and runs it in a class loader of its own. -->
+        <!-- Compiles the code that Spring generates ahead of time, and runs it in a separate class loader. -->
         <dependency>
           <groupId>org.springframework</groupId>
           <artifactId>spring-core-test</artifactId>

@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-spring</artifactId>
   <name>EscrowMQ :: escrowmq-spring</name>
-  <description>Messages that belong to Spring's transactions, and listener methods whose effects happen once. Spring Framework 6.2 and 7, Java 17.</description>
+  <description>Sends messages within Spring transactions, and runs listener methods with exactly-once effects. Spring Framework 6.2 and 7, Java 17.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -40,7 +40,7 @@
       <artifactId>escrowmq-light</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- For applications that bring it: listeners may take its messages, and it logs where they do. -->
+    <!-- For applications that include the official client: listeners may accept its message types, and the client logs through the application's logger. -->
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client</artifactId>
@@ -57,7 +57,7 @@
       <artifactId>escrowmq-saga</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The starters bring it, each with the Jackson of its Spring Boot. -->
+    <!-- Each starter adds this module, with the Jackson version of its Spring Boot release. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-streams</artifactId>

@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-streams</artifactId>
   <name>EscrowMQ :: escrowmq-streams</name>
-  <description>For applications: counts, windows and joins of messages, exactly once, with their state on the server. Java 17.</description>
+  <description>For applications: exactly-once counts, windows and joins of messages, with state stored on the server. Java 17.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -35,7 +35,7 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
-      <!-- For applications that have it in place of Jackson 3, as those of Spring Boot 3. -->
+      <!-- For applications that use Jackson 2 instead of Jackson 3, such as those on Spring Boot 3. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson-2.version}</version>

@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-test</artifactId>
   <name>EscrowMQ :: escrowmq-test</name>
-  <description>A server for the tests of an application, whose clock and mishaps they rule. JUnit 5.12 and 6, Spring Boot 3.5 and 4 if there, Java 17.</description>
+  <description>An EscrowMQ server for application tests, which control its clock and inject failures. JUnit 5.12 and 6, optionally Spring Boot 3.5 and 4, Java 17.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -62,7 +62,7 @@
 
   <profiles>
     <profile>
-      <!-- With the server inside, and RocksDB for the systems that people develop on: for all of them it would be twice as large. -->
+      <!-- Embeds the server, with RocksDB only for the common development platforms: all platforms would double the size. -->
       <id>applications</id>
       <dependencies>
         <!-- Only for the build order. -->

@@ -12,7 +12,7 @@
 
   <artifactId>saga-coordinator</artifactId>
   <name>EscrowMQ :: saga-coordinator</name>
-  <description>The rules of sagas, their messages and their rows; no threads, no store.</description>
+  <description>The state machine of sagas, with their messages and table rows; no threads, no store.</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>server-settings</artifactId>
   <name>EscrowMQ :: server-settings</name>
-  <description>The settings of a server: reads them from files and the environment, checks them, and turns them into those of a node.</description>
+  <description>The server's settings: reads them from files and the environment, validates them, and converts them into node settings.</description>
 
   <dependencies>
     <dependency>
@@ -45,7 +45,7 @@
       <version>${spring-boot.version}</version>
     </dependency>
     <dependency>
-      <!-- Its settings and those of the next one are checked too; only in the server, which has both. -->
+      <!-- The settings of this dependency and the next are validated too, but only in the server, which includes both. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-web-server</artifactId>
       <version>${spring-boot.version}</version>

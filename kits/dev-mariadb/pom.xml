@@ -11,7 +11,7 @@
   </parent>
   <artifactId>dev-mariadb</artifactId>
   <name>EscrowMQ :: dev-mariadb</name>
-  <description>A throw-away MariaDB for tests, from the binaries that the machine has.</description>
+  <description>A throw-away MariaDB for tests, started from the binaries installed on the machine.</description>
   <dependencies>
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>
@@ -23,7 +23,7 @@
   <build>
     <finalName>dev-mariadb</finalName>
     <plugins>
-      <!-- No Class-Path in the jar's manifest: tests that have it on their own class path would see every library twice. -->
+      <!-- No Class-Path in the manifest: tests with this jar on their class path would see every library twice. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -12,5 +12,5 @@
 
   <artifactId>dev-mqtt</artifactId>
   <name>EscrowMQ :: dev-mqtt</name>
-  <description>An MQTT client for tests and measurements, which says and shows every byte.</description>
+  <description>An MQTT client for tests and benchmarks, with control over every byte sent and received.</description>
 </project>

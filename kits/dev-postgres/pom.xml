@@ -11,7 +11,7 @@
   </parent>
   <artifactId>dev-postgres</artifactId>
   <name>EscrowMQ :: dev-postgres</name>
-  <description>A throw-away PostgreSQL for demos and tests, from binaries that come with the build.</description>
+  <description>A throw-away PostgreSQL for demos and tests, started from binaries that are Maven dependencies.</description>
   <dependencies>
     <dependency>
       <groupId>io.zonky.test</groupId>
@@ -32,7 +32,7 @@
   <build>
     <finalName>dev-postgres</finalName>
     <plugins>
-      <!-- No Class-Path in the jar's manifest: tests that have it on their own class path would see every library twice. -->
+      <!-- No Class-Path in the manifest: tests with this jar on their class path would see every library twice. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -13,11 +13,11 @@
   <artifactId>dev-rocketmq-4x</artifactId>
   <packaging>pom</packaging>
   <name>EscrowMQ :: dev-rocketmq-4x</name>
-  <description>The libraries of Apache RocketMQ 4.9, which dev-rocketmq can start too. Only campaigns need them.</description>
+  <description>The libraries of Apache RocketMQ 4.9, which dev-rocketmq can also start. Only test campaigns need them.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- The last one of this line whose broker is in Maven Central. -->
+    <!-- The last 4.x release whose broker is in Maven Central. -->
     <rocketmq-server-4x.version>4.9.7</rocketmq-server-4x.version>
     <netty.version>4.1.65.Final</netty.version>
   </properties>

@@ -19,7 +19,7 @@
     <netty.version>4.1.130.Final</netty.version>
   </properties>
 
-  <!-- Never on a class path of ours: the class here starts child processes on the copies in target/lib. -->
+  <!-- Never on an EscrowMQ class path: this module starts child processes from the copies in target/lib. -->
   <dependencies>
     <dependency>
       <groupId>org.apache.rocketmq</groupId>

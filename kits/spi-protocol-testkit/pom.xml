@@ -12,7 +12,7 @@
 
   <artifactId>spi-protocol-testkit</artifactId>
   <name>EscrowMQ :: spi-protocol-testkit</name>
-  <description>The contract kit every protocol must pass, and the nodes it is tried on.</description>
+  <description>The contract kit that every protocol must pass, and the nodes that it runs against.</description>
 
   <dependencies>
     <dependency>
@@ -32,7 +32,7 @@
       <artifactId>mq-node</artifactId>
     </dependency>
     <dependency>
-      <!-- The engine of the nodes that are killed. -->
+      <!-- The engine of the nodes that tests kill. -->
       <groupId>io.escrowmq</groupId>
       <artifactId>storage-commitlog</artifactId>
       <scope>runtime</scope>

@@ -12,7 +12,7 @@
 
   <artifactId>certificates</artifactId>
   <name>EscrowMQ :: certificates</name>
-  <description>Certificates and keys in files that are replaced while a server runs.</description>
+  <description>Loads certificates and keys from files, and reloads them when they are replaced while the server runs.</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>rocksdb-files</artifactId>
   <name>EscrowMQ :: rocksdb-files</name>
-  <description>What the engines that embed RocksDB share: its native part, and its damaged files.</description>
+  <description>Code shared by the engines that embed RocksDB: loading the native library and reporting corrupt files.</description>
 
   <dependencies>
     <dependency>

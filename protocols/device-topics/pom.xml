@@ -12,7 +12,7 @@
 
   <artifactId>device-topics</artifactId>
   <name>EscrowMQ :: device-topics</name>
-  <description>Paths, sessions, wills and retained messages: what the protocols for devices share.</description>
+  <description>Code shared by the device protocols: paths, sessions, wills and retained messages.</description>
 
   <dependencies>
     <dependency>

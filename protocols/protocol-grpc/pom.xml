@@ -28,7 +28,7 @@
       <artifactId>grpc-netty</artifactId>
       <version>${grpc.version}</version>
       <exclusions>
-        <!-- Only clients read service configurations. -->
+        <!-- Only gRPC clients parse service configurations. -->
         <exclusion>
           <groupId>com.google.code.gson</groupId>
           <artifactId>gson</artifactId>
@@ -40,7 +40,7 @@
       <artifactId>grpc-protobuf</artifactId>
       <version>${grpc.version}</version>
       <exclusions>
-        <!-- Google's own error details, which this protocol does not use. -->
+        <!-- Google's error detail types, which this protocol does not use. -->
         <exclusion>
           <groupId>com.google.api.grpc</groupId>
           <artifactId>proto-google-common-protos</artifactId>
@@ -84,7 +84,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- What others compile their clients against, for ContractTest; never on this module's class path. -->
+        <!-- The published definition that other clients are compiled against, for ContractTest; never on this module's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

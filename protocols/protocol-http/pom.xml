@@ -102,7 +102,7 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- As its users have it, but for a library that only a class without a use needs. -->
+          <!-- The SDK as applications use it, except for a library that only an unused class needs. -->
           <groupId>com.aliyun.mq</groupId>
           <artifactId>mq-http-sdk</artifactId>
           <version>${mq-http-sdk.version}</version>
@@ -115,7 +115,7 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- The SDK reads errors with a part of Java 8. -->
+          <!-- The SDK parses errors with JAXB, which was part of Java 8. -->
           <groupId>org.glassfish.jaxb</groupId>
           <artifactId>jaxb-runtime</artifactId>
           <version>${jaxb-2.version}</version>

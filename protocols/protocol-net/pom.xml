@@ -12,7 +12,7 @@
 
   <artifactId>protocol-net</artifactId>
   <name>EscrowMQ :: protocol-net</name>
-  <description>What protocols over TCP have in common: TLS, limits on connections and their memory, options.</description>
+  <description>Code shared by the TCP protocols: TLS, limits on connections and their memory, and options.</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>bank-transfer</artifactId>
   <name>EscrowMQ :: bank-transfer</name>
-  <description>Two banks, two databases, one transfer: the official client against EscrowMQ.</description>
+  <description>A transfer between two banks with separate databases, using the official client against EscrowMQ.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -44,7 +44,7 @@
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- What only the demo around the services uses. -->
+    <!-- Used only by the demo that runs the services. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>demo</artifactId>

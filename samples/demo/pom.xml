@@ -12,7 +12,7 @@
 
   <artifactId>demo</artifactId>
   <name>EscrowMQ :: demo</name>
-  <description>What the demos have in common: command line, databases, programs that are killed. Not for applications.</description>
+  <description>Code shared by the demos: command line, databases, and child processes that can be killed. Not for applications.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

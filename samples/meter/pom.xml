@@ -12,7 +12,7 @@
 
   <artifactId>meter</artifactId>
   <name>EscrowMQ :: meter</name>
-  <description>A meter that speaks MQTT, and a service that reads its messages and answers with the light client.</description>
+  <description>A meter that publishes over MQTT, and a service that reads its messages and replies with the light client.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

@@ -12,7 +12,7 @@
 
   <artifactId>openmessaging-sample</artifactId>
   <name>EscrowMQ :: openmessaging-sample</name>
-  <description>A message in a transaction of two steps, with the OpenMessaging API and nothing else.</description>
+  <description>Sends a message in a two-phase transaction, using only the OpenMessaging API.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

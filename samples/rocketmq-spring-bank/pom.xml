@@ -12,7 +12,7 @@
 
   <artifactId>rocketmq-spring-bank</artifactId>
   <name>EscrowMQ :: rocketmq-spring-bank</name>
-  <description>The transfer of spring-bank written with rocketmq-spring, for comparison; and both in one application.</description>
+  <description>The spring-bank transfer written with rocketmq-spring, for comparison, and an application that uses both libraries.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -69,7 +69,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- In the tests beside it, as in an application that changes over. -->
+        <!-- The tests use both libraries together, as an application does during a migration. -->
         <dependency>
           <groupId>io.escrowmq</groupId>
           <artifactId>spring-bank</artifactId>

@@ -12,7 +12,7 @@
 
   <artifactId>spring-bank</artifactId>
   <name>EscrowMQ :: spring-bank</name>
-  <description>Two banks as Spring Boot applications: one sends money within its transaction, the other one receives it once.</description>
+  <description>Two banks as Spring Boot applications: one sends money within its transaction, and the other credits it exactly once.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -33,7 +33,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- What the two applications use. -->
+    <!-- Used by the two applications. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-spring-boot-starter</artifactId>
@@ -52,7 +52,7 @@
       <artifactId>postgresql</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- What only the demo around them uses. -->
+    <!-- Used only by the demo that runs them. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>demo</artifactId>

@@ -12,7 +12,7 @@
 
   <artifactId>streams-sample</artifactId>
   <name>EscrowMQ :: streams-sample</name>
-  <description>Streams: a fraud alert with its page, clicks per page, revenue per day, and orders that are not paid in time.</description>
+  <description>Stream samples: a fraud alert with a web page, clicks per page, revenue per day, and orders that are not paid in time.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -33,13 +33,13 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- It brings escrowmq-streams, which is all that a program without Spring needs. -->
+    <!-- Includes escrowmq-streams, which is all that a program without Spring needs. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-spring-boot-starter</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- What only the demo uses. -->
+    <!-- Used only by the demo. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>demo</artifactId>

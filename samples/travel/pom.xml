@@ -33,7 +33,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- What the four applications use. -->
+    <!-- Used by the four applications. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-spring-boot-starter</artifactId>
@@ -47,7 +47,7 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
-    <!-- What only the demo around them uses. -->
+    <!-- Used only by the demo that runs them. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>demo</artifactId>

@@ -15,7 +15,7 @@
   <description>The rules of ARCHITECTURE.md and CONTRIBUTING.md, checked on the compiled server modules.</description>
 
   <properties>
-    <!-- Adds what is new to the lists of PromisesTest. -->
+    <!-- If true, PromisesTest adds new entries to its lists. -->
     <escrowmq.promises.add>false</escrowmq.promises.add>
   </properties>
 
@@ -117,7 +117,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Its classes only: the official client's Netty is another than ours. -->
+      <!-- Without its dependencies: the official client needs a different Netty version than the server. -->
       <groupId>io.escrowmq</groupId>
       <artifactId>migration</artifactId>
       <version>${project.version}</version>

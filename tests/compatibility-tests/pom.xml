@@ -12,15 +12,15 @@
 
   <artifactId>compatibility-tests</artifactId>
   <name>EscrowMQ :: compatibility-tests</name>
-  <description>Programs and stores of earlier versions go on working with this one.</description>
+  <description>Checks that programs and stores from earlier versions work with this version.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- Applications use what the client offers, deprecated or not. -->
+    <!-- Applications also use the client's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <netty.version>4.1.130.Final</netty.version>
     <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
-    <!-- For StoreWriter: a PostgreSQL of the release that pg_dump has; without it one is started. -->
+    <!-- For StoreWriter: a PostgreSQL server of the same release as pg_dump. If empty, one is started. -->
     <stores.postgres />
     <stores.version>next</stores.version>
   </properties>
@@ -40,7 +40,7 @@
       </exclusions>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the build order: what programs are compiled against, compared with what earlier versions had. -->
+    <!-- Only for the build order: the tests compare these libraries' API with that of earlier versions. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-client</artifactId>
@@ -99,7 +99,7 @@
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>
       <exclusions>
-        <!-- For reports in XML. -->
+        <!-- For XML reports. -->
         <exclusion>
           <groupId>org.glassfish.jaxb</groupId>
           <artifactId>jaxb-runtime</artifactId>
@@ -141,7 +141,7 @@
             <escrowmq.server.jar>${escrowmq.server.jar}</escrowmq.server.jar>
             <stores.postgres>${stores.postgres}</stores.postgres>
             <stores.version>${stores.version}</stores.version>
-            <!-- The client's own log, which it would put into the home folder. -->
+            <!-- The client's own log, which by default goes to the home directory. -->
             <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
             <rocketmq.client.logRoot>${project.build.directory}/client-logs</rocketmq.client.logRoot>
           </systemPropertyVariables>

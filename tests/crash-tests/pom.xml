@@ -67,7 +67,7 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Only the class that starts it: its libraries are beside its jar. -->
+    <!-- Only the launcher class: RocketMQ's libraries are beside its jar. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>dev-rocketmq</artifactId>
@@ -97,7 +97,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Has its own gRPC, Netty and Protobuf inside, under other names. -->
+      <!-- Contains shaded copies of gRPC, Netty and Protobuf. -->
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client-java</artifactId>
       <version>${rocketmq-client-java.version}</version>
@@ -140,7 +140,7 @@
     <profile>
       <id>campaign</id>
       <dependencies>
-        <!-- Only for the order: a campaign takes all processors, and official clients beside it run into their timeouts. -->
+        <!-- Only for the build order: a campaign uses all processors, so official clients running in parallel would time out. -->
         <dependency>
           <groupId>io.escrowmq</groupId>
           <artifactId>client-tests-5x</artifactId>

@@ -21,7 +21,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before the Spring Boot list, which would otherwise decide these versions. -->
+      <!-- Imported before the Spring Boot BOM, which would otherwise determine these versions. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -103,7 +103,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- A server refuses unknown escrowmq.* properties, so the build's own must not reach these tests. -->
+        <!-- A server rejects unknown escrowmq.* properties, so those of the build must not reach these tests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>

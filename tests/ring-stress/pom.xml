@@ -12,7 +12,7 @@
 
   <artifactId>ring-stress</artifactId>
   <name>EscrowMQ :: ring-stress</name>
-  <description>The commitlog's ring under jcstress. Holds tests only and is never installed or deployed: jcstress is GPL.</description>
+  <description>jcstress tests of the commitlog's ring buffer. Contains only tests and is never installed or deployed, because jcstress is GPL.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -20,7 +20,7 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order: a minute of load beside tests that wait, not in front of what they wait for. -->
+    <!-- Only for the build order: this minute of CPU load runs in parallel with tests that mostly wait, and does not delay the modules that they need. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>mq-server</artifactId>

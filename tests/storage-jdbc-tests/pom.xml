@@ -17,7 +17,7 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Each step is some round trips to a database: as many as the kit's defaults only in campaigns. -->
+    <!-- Each step takes several database round trips, so only campaigns use the kit's default step counts. -->
     <kit.queues>10000</kit.queues>
     <kit.copied-queues>2000</kit.copied-queues>
     <kit.model-steps>600</kit.model-steps>
@@ -37,7 +37,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Annotations of the PostgreSQL driver's classes, which the compiler wants to know. -->
+      <!-- The compiler needs the annotations on the PostgreSQL driver's classes. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
       <scope>provided</scope>

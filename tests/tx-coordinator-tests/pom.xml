@@ -51,7 +51,7 @@
       <artifactId>spi-storage-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The invariants on every engine; the other tests on the one in -Descrowmq.tx.storage, and a few simulations always. -->
+    <!-- The invariant tests run on every engine, the other tests on the engine in -Descrowmq.tx.storage. A few simulations always run. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>storage-commitlog</artifactId>

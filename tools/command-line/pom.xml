@@ -12,7 +12,7 @@
 
   <artifactId>command-line</artifactId>
   <name>EscrowMQ :: command-line</name>
-  <description>The commands that operators type. They ask a running server, or work on a store that none has open.</description>
+  <description>The commands for operators. They call a running server, or work on a store that no server has open.</description>
 
   <dependencies>
     <dependency>
@@ -25,7 +25,7 @@
       <artifactId>certificates</artifactId>
     </dependency>
     <dependency>
-      <!-- For the scripts of the tables that applications have. -->
+      <!-- For the SQL scripts that create the applications' tables. -->
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-inbox</artifactId>
       <version>${project.version}</version>
@@ -38,7 +38,7 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>spi-storage</artifactId>
     </dependency>
-    <!-- The engines of every program that opens stores: the server and the migration get them from here. -->
+    <!-- The engines of every program that opens a store. The server and the migration get them through this module. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>storage-commitlog</artifactId>

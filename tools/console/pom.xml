@@ -12,7 +12,7 @@
 
   <artifactId>console</artifactId>
   <name>EscrowMQ :: console</name>
-  <description>The pages for operators: files that the server delivers to browsers. No Java but their tests.</description>
+  <description>The web console for operators: static files that the server serves to browsers. The only Java code is in its tests.</description>
 
   <dependencies>
     <dependency>

@@ -12,10 +12,10 @@
 
   <artifactId>migration</artifactId>
   <name>EscrowMQ :: migration</name>
-  <description>Copies a running RocketMQ cluster into the store of a server to be.</description>
+  <description>Copies a running RocketMQ cluster into the store of a new server.</description>
 
   <properties>
-    <!-- The tests use the client as applications do, deprecated or not. -->
+    <!-- Like applications, the tests also use the client's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <escrowmq.client-side>true</escrowmq.client-side>
     <netty.version>4.1.130.Final</netty.version>
@@ -49,7 +49,7 @@
       <version>${rocketmq-client-5x.version}</version>
       <exclusions>
         <exclusion>
-          <!-- Only for RocketMQ's servers, and a second RocksDB beside the engines' own. -->
+          <!-- Only RocketMQ's servers need it, and it would be a second RocksDB beside that of the engines. -->
           <groupId>org.apache.rocketmq</groupId>
           <artifactId>rocketmq-rocksdb</artifactId>
         </exclusion>
@@ -150,7 +150,7 @@
           </exclusions>
           <scope>test</scope>
         </dependency>
-        <!-- Only the class that starts it: its libraries are beside its jar. -->
+        <!-- Only the launcher class: RocketMQ's libraries are beside its jar. -->
         <dependency>
           <groupId>io.escrowmq</groupId>
           <artifactId>dev-rocketmq</artifactId>
@@ -168,7 +168,7 @@
     <profile>
       <id>campaign</id>
       <dependencies>
-        <!-- Only for the build order: its libraries are beside it. -->
+        <!-- Only for the build order: its libraries are beside its jar. -->
         <dependency>
           <groupId>io.escrowmq</groupId>
           <artifactId>dev-rocketmq-4x</artifactId>

@@ -12,10 +12,10 @@
 
   <artifactId>packaging</artifactId>
   <name>EscrowMQ :: packaging</name>
-  <description>What a server is installed from: archive, Debian package, container image. Never installed itself.</description>
+  <description>Builds the distribution: archive, Debian package and container image. This module itself is never installed.</description>
 
   <properties>
-    <!-- Its libraries are never shipped: those that write images bring along what servers may not have. -->
+    <!-- This module's libraries are never shipped: the image builders have dependencies that are not allowed in the server. -->
     <escrowmq.client-side>true</escrowmq.client-side>
   </properties>
 

@@ -12,7 +12,7 @@
 
   <artifactId>storage-check</artifactId>
   <name>EscrowMQ :: storage-check</name>
-  <description>Runs the contract kit in an empty schema of an operator's database. A program of its own, so that no server has JUnit.</description>
+  <description>Runs the contract kit in an empty schema of an operator's database. A separate program, so that the server does not contain JUnit.</description>
 
   <properties>
     <test.crash-rounds>1</test.crash-rounds>
@@ -104,7 +104,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- dev-postgres has a file of this name too. -->
+            <!-- dev-postgres also has a file with this name. -->
             <logback.configurationFile>${project.build.outputDirectory}/logback.xml</logback.configurationFile>
           </systemPropertyVariables>
         </configuration>

@@ -12,12 +12,12 @@
 
   <artifactId>bench-seata-client</artifactId>
   <name>EscrowMQ :: bench-seata-client</name>
-  <description>The load of ./mq bench saga, written for Seata.</description>
+  <description>The Seata version of the workload of ./mq bench saga.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- As Seata has them. -->
+    <!-- The versions that Seata uses. -->
     <netty.version>4.1.86.Final</netty.version>
     <slf4j.version>1.7.36</slf4j.version>
     <logback.version>1.2.12</logback.version>

@@ -13,11 +13,11 @@
   <artifactId>bench-seata-server</artifactId>
   <packaging>pom</packaging>
   <name>EscrowMQ :: bench-seata-server</name>
-  <description>The libraries of the server of Seata 2.0.0, the last one in Maven Central. Only ./mq bench saga needs them.</description>
+  <description>The libraries of the Seata 2.0.0 server, the last version in Maven Central. Only ./mq bench saga needs them.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- As Seata has them. -->
+    <!-- The versions that Seata uses. -->
     <netty.version>4.1.86.Final</netty.version>
     <slf4j.version>1.7.36</slf4j.version>
     <logback.version>1.2.12</logback.version>
@@ -30,7 +30,7 @@
       <version>2.0.0</version>
       <scope>runtime</scope>
       <exclusions>
-        <!-- It logs with logback, and this binding may be found first. -->
+        <!-- Seata logs with Logback, and SLF4J could find this binding first. -->
         <exclusion>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-log4j12</artifactId>

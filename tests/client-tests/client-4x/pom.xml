@@ -16,16 +16,16 @@
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- Name server of a running server to test instead of mq-server.jar. -->
+    <!-- The name server address of a running server to test instead of mq-server.jar. -->
     <escrowmq.test.address />
-    <!-- Settings of mq-server.jar, separated by blanks: for example another storage engine. -->
+    <!-- Settings for mq-server.jar, separated by spaces: for example, another storage engine. -->
     <escrowmq.test.settings />
-    <!-- Applications use what the client offers, deprecated or not. -->
+    <!-- Applications also use the client's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
-    <!-- Error Prone has read the same sources in client-5x. -->
+    <!-- Error Prone checks the same sources in client-5x. -->
     <errorprone.skip-tests>true</errorprone.skip-tests>
     <netty.version>4.1.65.Final</netty.version>
-    <!-- What a killed server remembers, where a new group begins, who gets which queue and what it is called: client-5x asks that. -->
+    <!-- client-5x covers recovery after a kill, the start offset of a new group, rebalancing and broker names in every build. -->
     <test.only-in-campaigns>%regex[.*(BrokerNames|Crash|Rebalance|StartingPoint)IT.*]</test.only-in-campaigns>
   </properties>
 

@@ -16,16 +16,16 @@
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- Name server of a running server to test instead of mq-server.jar. -->
+    <!-- The name server address of a running server to test instead of mq-server.jar. -->
     <escrowmq.test.address />
-    <!-- Settings of mq-server.jar, separated by blanks: for example another storage engine. -->
+    <!-- Settings for mq-server.jar, separated by spaces: for example, another storage engine. -->
     <escrowmq.test.settings />
-    <!-- Applications use what the client offers, deprecated or not. -->
+    <!-- Applications also use the client's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
-    <!-- Error Prone has read the same sources in client-5x. -->
+    <!-- Error Prone checks the same sources in client-5x. -->
     <errorprone.skip-tests>true</errorprone.skip-tests>
     <netty.version>4.1.130.Final</netty.version>
-    <!-- In campaigns: in every build this client is the one beneath the official Spring starter (client-tests/spring). -->
+    <!-- Runs only in campaigns: every build tests this client version through the official Spring starter (client-tests/spring). -->
     <skipITs>true</skipITs>
   </properties>
 
@@ -122,9 +122,9 @@
             <rocketmq.client.rebalance.waitInterval>2000</rocketmq.client.rebalance.waitInterval>
           </systemPropertyVariables>
           <excludes>
-            <!-- The synchronous request() of this line gives up at once, on every server (apache/rocketmq issue 9319). -->
+            <!-- The synchronous request() of this client version fails immediately against any server (apache/rocketmq issue 9319). -->
             <exclude>**/RequestReplyIT.java</exclude>
-            <!-- What is the server's affair and not the client's, and takes servers of its own: the other lines have it. -->
+            <!-- These tests cover server behaviour rather than the client, and start their own servers. The other client versions run them. -->
             <exclude>**/BrokerNamesIT.java</exclude>
             <exclude>**/CrashIT.java</exclude>
             <exclude>**/PropertyFilterIT.java</exclude>

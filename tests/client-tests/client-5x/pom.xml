@@ -16,24 +16,19 @@
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- Name server of a running server to test instead of mq-server.jar. -->
+    <!-- The name server address of a running server to test instead of mq-server.jar. -->
     <escrowmq.test.address />
-    <!-- Settings of mq-server.jar, separated by blanks: for example another storage engine. -->
+    <!-- Settings for mq-server.jar, separated by spaces: for example, another storage engine. -->
     <escrowmq.test.settings />
-    <!-- Applications use what the client offers, deprecated or not. -->
+    <!-- Applications also use the client's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
-    <!--
-      No business of an engine's, so on all but the default one in campaigns only, which saves minutes: the tools' tests, those of who may do
-      what and of who gets which queue, of filters and codes, and of what clients do among themselves. What they store is opened on every
-      engine by compatibility-tests.
-    -->
+    <!-- These tests do not depend on the engine, so they run on the other engines only in campaigns, which saves minutes: admin tools, permissions,
+         rebalancing, filters, response codes and coordination between clients. compatibility-tests opens the data that they store on every engine. -->
     <test.not-everywhere>%regex[.*(BroadcastOffsets|BrokerNames|DashboardCalls|MqAdmin(Access|Commands|Drain|Inventory|Monitor|Names)?|NewClient|PropertyFilter|Protocol|Rebalance|RequestCallback|RequestReply|ResentLetter|ResumedChecks|Security|Trace)IT.*]</test.not-everywhere>
-    <!-- What transactions, delays and retries ask of an engine. The cluster campaign of crash-tests kills servers on this one. -->
+    <!-- Only the tests of transactions, delays and retries run on this engine. The cluster campaign of crash-tests kills servers on it. -->
     <test.not-on-postgresql>%regex[.*clienttests.(BrokerFeatures|Crash|Pop|PopCrash|PullConsumer|PushConsumer|Query|Rights|Send|SeveralMessagesCrash|StartingPoint)IT.*]</test.not-on-postgresql>
-    <!--
-      In campaigns: the run on RocksDB, which the contract kit and official clients under kills (crash-tests) try in every build, and the one
-      on H2, which is for development and has the engine's code in common with PostgreSQL.
-    -->
+    <!-- Two runs happen only in campaigns. RocksDB is tested in every build by the contract kit and by crash-tests with the official clients. H2 is for
+         development and shares the engine's code with PostgreSQL. -->
     <test.campaign-phase>none</test.campaign-phase>
     <netty.version>4.1.130.Final</netty.version>
   </properties>
@@ -160,7 +155,7 @@
           </systemPropertyVariables>
         </configuration>
         <executions>
-          <!-- default-it is on the default engine; the same tests on each of the others. -->
+          <!-- default-it runs on the default engine; the other executions run the same tests on each other engine. -->
           <execution>
             <id>default-it</id>
             <configuration>
@@ -170,7 +165,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Its client reads system properties that the clients of the other tests must not have. -->
+            <!-- The TLS client reads system properties that must not be set for the other tests' clients. -->
             <id>over-tls</id>
             <goals>
               <goal>integration-test</goal>
@@ -210,7 +205,7 @@
             </goals>
             <configuration>
               <reportNameSuffix>h2</reportNameSuffix>
-              <!-- The contract kit kills it. -->
+              <!-- The contract kit covers kills on this engine. -->
               <excludes>
                 <exclude>**/CrashIT.java</exclude>
                 <exclude>**/SeveralMessagesCrashIT.java</exclude>
@@ -254,7 +249,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- ./mq test on MariaDB: the same tests once more, and nothing else. -->
+      <!-- For ./mq test on MariaDB: runs the same tests on that database, and no other execution. -->
       <id>mariadb</id>
       <properties>
         <test.groups />

@@ -12,11 +12,11 @@
 
   <artifactId>client-tests-grpc</artifactId>
   <name>EscrowMQ :: client-tests-grpc</name>
-  <description>Compatibility tests with the official gRPC client, alone and together with that of the remoting protocol.</description>
+  <description>Compatibility tests with the official gRPC client, alone and together with the remoting client.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- Applications use what the client offers, deprecated or not. -->
+    <!-- Applications also use the client's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <netty.version>4.1.130.Final</netty.version>
   </properties>
@@ -47,7 +47,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Has its own gRPC, Netty and Protobuf inside, under other names. -->
+      <!-- Contains shaded copies of gRPC, Netty and Protobuf. -->
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client-java</artifactId>
       <version>${rocketmq-client-java.version}</version>

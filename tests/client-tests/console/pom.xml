@@ -12,7 +12,7 @@
 
   <artifactId>client-tests-console</artifactId>
   <name>EscrowMQ :: client-tests-console</name>
-  <description>The console in a browser, on a whole server.</description>
+  <description>Browser tests of the console against a complete server.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
@@ -21,7 +21,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before the Spring Boot list, which would otherwise decide these versions. -->
+      <!-- Imported before the Spring Boot BOM, which would otherwise determine these versions. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

@@ -12,11 +12,11 @@
 
   <artifactId>client-tests-protocols</artifactId>
   <name>EscrowMQ :: client-tests-protocols</name>
-  <description>The contract kit for protocols on a whole server, with the official clients of each.</description>
+  <description>Runs the protocol contract kit against a complete server, with the official client of each protocol.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- Applications use what the client offers, deprecated or not. -->
+    <!-- Applications also use the client's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <netty.version>4.1.130.Final</netty.version>
   </properties>
@@ -58,7 +58,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Has its own gRPC, Netty and Protobuf inside, under other names. -->
+      <!-- Contains shaded copies of gRPC, Netty and Protobuf. -->
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client-java</artifactId>
       <version>${rocketmq-client-java.version}</version>

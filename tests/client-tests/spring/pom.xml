@@ -16,10 +16,10 @@
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- Applications use what the starter offers, deprecated or not. -->
+    <!-- Applications also use the starter's deprecated API. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <netty.version>4.1.130.Final</netty.version>
-    <!-- The newest there is; it brings the official client 5.3.2. -->
+    <!-- The latest release; it depends on the official client 5.3.2. -->
     <rocketmq-spring.version>2.3.5</rocketmq-spring.version>
     <fastjson2-of-client-5x.version>2.0.59</fastjson2-of-client-5x.version>
   </properties>
@@ -89,7 +89,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- As an application that asks for a newer client than the one of the starter. -->
+            <!-- Simulates an application that declares a newer client than the starter does. -->
             <id>newer-client</id>
             <goals>
               <goal>integration-test</goal>
@@ -106,7 +106,7 @@
                 <exclude>org.apache.rocketmq:rocketmq-acl</exclude>
                 <exclude>com.alibaba.fastjson2:fastjson2</exclude>
               </classpathDependencyExcludes>
-              <!-- Of their libraries only the one that must be newer: the others are there. -->
+              <!-- Only the dependency that must be newer; the others are already on the class path. -->
               <additionalClasspathDependencies>
                 <additionalClasspathDependency>
                   <groupId>com.alibaba.fastjson2</groupId>

@@ -12,7 +12,7 @@
 
   <artifactId>client-tests-starter</artifactId>
   <name>EscrowMQ :: client-tests-starter</name>
-  <description>Applications with our Spring Boot starter against a running server.</description>
+  <description>Applications with the EscrowMQ Spring Boot starter against a running server.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
@@ -40,7 +40,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- These applications bring the official client; those of spring-boot-3 and of the samples have none. -->
+    <!-- These applications include the official client; those of spring-boot-3 and the samples do not. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-client</artifactId>
@@ -99,7 +99,7 @@
       <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What applications write their databases with. -->
+    <!-- The persistence libraries that applications use. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-orm</artifactId>
@@ -203,7 +203,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- Milliseconds: by itself the official client gives a listener that starts its queues after a second. -->
+            <!-- In milliseconds. By default, the official client assigns queues to a new listener only after one second. -->
             <rocketmq.client.rebalance.minInterval>20</rocketmq.client.rebalance.minInterval>
           </systemPropertyVariables>
         </configuration>
