@@ -17,7 +17,7 @@
     </license>
   </licenses>
 
-  <!-- Several at a time, in this order as far as dependencies allow: what much waits for, and what takes longest, first. -->
+  <!-- Built in parallel, in this order as far as dependencies allow: modules with many dependents and slow modules come first. -->
   <modules>
     <module>spi-storage</module>
     <module>kits/spi-storage-testkit</module>
@@ -179,6 +179,8 @@
     <test.groups />
     <!-- Random tests use this seed. Campaigns draw their own, and -Descrowmq.seed replays one. -->
     <test.seed>1</test.seed>
+    <!-- Replaying the saved inputs of a fuzz target needs no instrumentation, which costs 6 processor seconds in each JVM. -->
+    <test.fuzz-hooks>false</test.fuzz-hooks>
     <escrowmq.server.jar>${maven.multiModuleProjectDirectory}/mq-server/target/mq-server.jar</escrowmq.server.jar>
     <test.time-limit>10 m</test.time-limit>
     <test.module-seconds>2400</test.module-seconds>
@@ -703,6 +705,7 @@
               <escrowmq.seed>${test.seed}</escrowmq.seed>
               <escrowmq.torn.samples>${test.torn-samples}</escrowmq.torn.samples>
               <escrowmq.kit.queues>${test.kit-queues}</escrowmq.kit.queues>
+              <jazzer.hooks>${test.fuzz-hooks}</jazzer.hooks>
               <!-- By default the official clients log every heartbeat, into the home directory. -->
               <rocketmq.log.level>warn</rocketmq.log.level>
               <rocketmq.log.root>${project.build.directory}/client-logs</rocketmq.log.root>
@@ -1077,6 +1080,17 @@
       </build>
     </profile>
     <profile>
+      <id>fuzz</id>
+      <activation>
+        <property>
+          <name>env.JAZZER_FUZZ</name>
+        </property>
+      </activation>
+      <properties>
+        <test.fuzz-hooks>true</test.fuzz-hooks>
+      </properties>
+    </profile>
+    <profile>
       <id>kafka</id>
       <modules>
         <module>benchmarks/kafka</module>
@@ -1097,6 +1111,7 @@
       <properties>
         <escrowmq.campaign>true</escrowmq.campaign>
         <test.seed />
+        <test.fuzz-hooks>true</test.fuzz-hooks>
         <test.crash-rounds>8</test.crash-rounds>
         <test.torn-samples>25</test.torn-samples>
         <test.kit-queues>100000</test.kit-queues>
