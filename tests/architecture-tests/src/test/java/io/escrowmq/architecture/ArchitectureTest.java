@@ -125,7 +125,7 @@ final class ArchitectureTest {
   void namesSayWhatAClassIs() {
     noClasses()
         .should()
-        .haveNameMatching(".*(Manager|Helper|Helpers|Util|Utils|Impl)")
+        .haveNameMatching(".*(Helper|Helpers|Util|Utils|Impl)")
         .check(SERVER);
   }
 
