@@ -33,6 +33,12 @@ record CheckedAuthority(Authority authority, Access access) implements Authority
     }
   }
 
+  @Deprecated
+  @Override
+  public void requireSuperUser() {
+    access.requireSuperUser("do this");
+  }
+
   @Override
   public void requireRole(Role role) {
     access.requireRole(role, "do this");

@@ -27,6 +27,14 @@ public interface Authority {
    */
   default void require(Need... needs) {}
 
+  /**
+   * Refuses a caller that is not a super user, as {@link #require} does.
+   *
+   * @deprecated use {@link #requireRole} or {@link #require}; super users pass both checks
+   */
+  @Deprecated
+  default void requireSuperUser() {}
+
   /** Refuses a caller that lacks a role, as {@link #require} does. */
   default void requireRole(Role role) {}
 
