@@ -12,12 +12,13 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiField;
+import japicmp.model.JApiMethod;
 import japicmp.model.JApiParameter;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,9 +30,21 @@ import org.junit.jupiter.params.provider.EnumSource;
  * gone or changed. Additions pass, if nobody has to implement them.
  */
 final class ApiTest {
+  static final Path SOURCE_TREE = Path.of("..", "..");
+
   @ParameterizedTest
   @EnumSource
   void nothingPublicIsGone(Api api) throws IOException {
+    byte[] built = ApiClasses.jar(api.classes(SOURCE_TREE));
+    List<Path> baselines =
+        Api.releases().stream().map(api::baseline).filter(Files::exists).toList();
+    assertThat(baselines).as("baselines of %s", api.artifact()).isNotEmpty();
+    for (Path baseline : baselines) {
+      compare(api, baseline, built);
+    }
+  }
+
+  private static void compare(Api api, Path baseline, byte[] built) throws IOException {
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setNoAnnotations(true);
@@ -39,8 +52,8 @@ final class ApiTest {
     List<JApiClass> classes =
         new JarArchiveComparator(options)
             .compare(
-                new JApiCmpArchive(Files.readAllBytes(api.baseline()), "baseline", "baseline"),
-                new JApiCmpArchive(ApiClasses.jar(api.module()), "built", "built"));
+                new JApiCmpArchive(Files.readAllBytes(baseline), "baseline", "baseline"),
+                new JApiCmpArchive(built, "built", "built"));
     Collection<String> broken = new TreeSet<>();
     classes.forEach(type -> broken.addAll(broken(api, type)));
     assertThat(classes).isNotEmpty();
@@ -49,7 +62,7 @@ final class ApiTest {
             "%s: programs written against %s would break. Keep the old member, marked as"
                 + " deprecated, beside the new one; in an interface give new methods a default."
                 + " See docs/compatibility.md.",
-            api.module().getFileName(), api.baseline())
+            api.artifact(), baseline)
         .isEmpty();
   }
 
@@ -58,7 +71,7 @@ final class ApiTest {
     Stream<JApiCompatibility> members =
         Stream.of(type.getMethods(), type.getConstructors(), type.getFields())
             .<JApiCompatibility>flatMap(Collection::stream)
-            .filter(ApiTest::wasVisible);
+            .filter(member -> !isNewAnnotationElementWithDefault(member));
     Stream.concat(Stream.of(type), members)
         .forEach(member ->
             member.getCompatibilityChanges().stream()
@@ -75,13 +88,11 @@ final class ApiTest {
     return broken;
   }
 
-  /** The library also reports constructors that only their package could call. */
-  private static boolean wasVisible(JApiCompatibility member) {
-    return !(member instanceof JApiBehavior behavior)
-        || !behavior
-            .getAccessModifier()
-            .getOldModifier()
-            .equals(Optional.of(AccessModifier.PACKAGE_PROTECTED));
+  /** japicmp reports such an element as a new abstract method, although it breaks no program. */
+  private static boolean isNewAnnotationElementWithDefault(JApiCompatibility member) {
+    return member instanceof JApiMethod method
+        && method.getChangeStatus() == JApiChangeStatus.NEW
+        && method.getNewMethod().orElseThrow().getAttribute("AnnotationDefault") != null;
   }
 
   /** Baselines have nothing private: a class of which nobody could make one has no constructor. */

@@ -8,16 +8,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Writes what {@link ApiTest} compares with, from the classes as they are built now. Not part of a
- * build: {@code mvn -f tests/compatibility-tests/pom.xml test -Dtest=ApiWriter} after a release,
- * and never to silence {@link ApiTest}.
+ * Writes the baselines of one release for {@link ApiTest}. No build runs this class; {@code
+ * CONTRIBUTING.md} has the command. The system property {@code api.release} names the release, and
+ * {@code api.tree} its compiled source tree if that is not this one.
  */
 final class ApiWriter {
   @ParameterizedTest
   @EnumSource
   void write(Api api) throws Exception {
-    Files.createDirectories(api.baseline().getParent());
-    Path written = Files.write(api.baseline(), ApiClasses.jarWithoutCode(api.module()));
-    assertThat(written).isNotEmptyFile();
+    String release = System.getProperty("api.release", "");
+    assertThat(release).as("the name of the release, from -Dapi.release").isNotEmpty();
+    Path baseline = api.baseline(release);
+    assertThat(baseline).as("the baseline of a release is written only once").doesNotExist();
+    Path tree = Path.of(System.getProperty("api.tree", ApiTest.SOURCE_TREE.toString()));
+    byte[] jar = ApiClasses.jar(api.classes(tree));
+    Files.createDirectories(baseline.getParent());
+    Files.write(baseline, jar);
   }
 }

@@ -101,6 +101,18 @@ final class Door implements AutoCloseable {
     return found;
   }
 
+  /** Returns the bodies of all visible messages in the first queue of a topic. */
+  List<String> bodies(String topic) throws Exception {
+    return messages(queue(topic, 0)).stream()
+        .map(message -> new String(message.getBody(), StandardCharsets.UTF_8))
+        .toList();
+  }
+
+  /** Creates a topic with one queue. */
+  void createTopic(String topic) throws IOException, InterruptedException {
+    ask("PUT", "/api/v1/topics/" + topic, "{\"queues\":1}");
+  }
+
   DefaultMQAdminExt admin() {
     return admin;
   }

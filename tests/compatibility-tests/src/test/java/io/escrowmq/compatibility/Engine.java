@@ -12,6 +12,7 @@ enum Engine {
   H2("jdbc"),
   POSTGRESQL("jdbc"),
   POSTGRESQL_PLAIN("jdbc"),
+  MARIADB("jdbc"),
   RAFT("raft");
 
   static final String USER = "admin";
@@ -33,6 +34,7 @@ enum Engine {
           "--escrowmq.storage.decision-retention=36500d",
           "--escrowmq.transactions.max-age=3650d",
           "--escrowmq.security.audit-retention=36500d",
+          "--escrowmq.mqtt.port=0",
           "--escrowmq.security.enabled=true",
           "--escrowmq.security.admin-user=" + USER,
           "--escrowmq.security.admin-secret=" + SECRET,
@@ -62,19 +64,23 @@ enum Engine {
    * What a server needs to open it.
    *
    * @param data folder of the server
-   * @param postgres URL of the schema on PostgreSQL, of no importance to the others
+   * @param database JDBC URL of the store on PostgreSQL or MariaDB; other engines ignore it
    */
-  List<String> settings(Path data, String postgres) {
+  List<String> settings(Path data, String database) {
     List<String> settings = new ArrayList<>(COMMON);
     settings.add("--escrowmq.storage.type=" + type);
     switch (this) {
       case COMMITLOG, ROCKSDB -> {}
       case H2 -> settings.add("--escrowmq.storage.jdbc.url=jdbc:h2:file:" + data.resolve("h2"));
-      case POSTGRESQL -> settings.add("--escrowmq.storage.jdbc.url=" + postgres);
+      case POSTGRESQL -> settings.add("--escrowmq.storage.jdbc.url=" + database);
       case POSTGRESQL_PLAIN -> {
-        settings.add("--escrowmq.storage.jdbc.url=" + postgres);
+        settings.add("--escrowmq.storage.jdbc.url=" + database);
         settings.add("--escrowmq.storage.jdbc.dialect=" + title());
         settings.add("--escrowmq.cluster.shards=1"); // so that the tables of shards are there too
+      }
+      case MARIADB -> {
+        settings.add("--escrowmq.storage.jdbc.url=" + database);
+        settings.add("--escrowmq.cluster.shards=1"); // creates the cluster tables
       }
       case RAFT -> {
         settings.add("--escrowmq.storage.raft.members=" + MEMBER);
@@ -82,18 +88,18 @@ enum Engine {
       }
     }
     if (this != POSTGRESQL) {
-      settings.add("--escrowmq.intake.bank.url=" + intakeUrl(data, postgres));
+      settings.add("--escrowmq.intake.bank.url=" + intakeUrl(data, database));
     }
     return settings;
   }
 
   /** The database of the applications: the store's own, or an H2 file beside the store. */
-  String intakeUrl(Path data, String postgres) {
+  String intakeUrl(Path data, String database) {
     return switch (this) {
-      case POSTGRESQL -> postgres;
+      case POSTGRESQL -> database;
       // On PostgreSQL itself only the tables of a shard say that the dialect is the plain one.
-      case POSTGRESQL_PLAIN -> postgres.replace("currentSchema=mq", "currentSchema=mq_0");
-      case COMMITLOG, ROCKSDB, H2, RAFT -> "jdbc:h2:file:" + data.resolve("applications");
+      case POSTGRESQL_PLAIN -> database.replace("currentSchema=mq", "currentSchema=mq_0");
+      case COMMITLOG, ROCKSDB, H2, MARIADB, RAFT -> "jdbc:h2:file:" + data.resolve("applications");
     };
   }
 }

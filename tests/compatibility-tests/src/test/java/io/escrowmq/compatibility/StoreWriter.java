@@ -2,10 +2,12 @@ package io.escrowmq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.io.Writer;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,11 +24,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * build: run it once for a release that changes a stored format, before the change.
  *
  * <pre>
- * mvn -f tests/compatibility-tests/pom.xml test -Dtest=StoreWriter -Descrowmq.server.jar=RELEASE/mq-server.jar -Dstores.version=0.2
+ * mvn package -pl :compatibility-tests -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest=StoreWriter -Descrowmq.server.jar=RELEASE/mq-server.jar -Dstores.version=0.2
  * </pre>
  *
  * <p>Run it with a clock that is a year behind, if you can: then everything in the store that has a
- * time is due on whatever machine opens it.
+ * time is due on whatever machine opens it. One way is to put {@code FAKETIME_DONT_FAKE_MONOTONIC=1
+ * faketime -m -f -500d} before the command. The store on MariaDB needs an installed server and
+ * {@code mariadb-dump}.
  *
  * <p>On PostgreSQL it takes {@code pg_dump} in the release of the server, or an older server that
  * {@code -Dstores.postgres} names with a URL of its empty schema {@code mq}. That holds one store:
@@ -43,6 +47,12 @@ final class StoreWriter {
   @ParameterizedTest
   @MethodSource("engines")
   void write(Engine engine, @TempDir Path scratch) throws Exception {
+    if (engine == Engine.MARIADB) {
+      try (DevMariaDb mariaDb = DevMariaDb.start()) {
+        write(engine, scratch, mariaDb.url("mq"));
+      }
+      return;
+    }
     if (!engine.isOnPostgres()) {
       write(engine, scratch, "");
       return;
@@ -57,17 +67,20 @@ final class StoreWriter {
     }
   }
 
-  private static void write(Engine engine, Path scratch, String postgres) throws Exception {
+  private static void write(Engine engine, Path scratch, String database) throws Exception {
     Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
     Path folder = Files.createDirectories(scratch.resolve("packed"));
     Path data = Files.createDirectories(folder.resolve("data"));
-    IntakeRows intake = new IntakeRows(engine, engine.intakeUrl(data, postgres));
+    IntakeRows intake = new IntakeRows(engine, engine.intakeUrl(data, database));
     intake.create(jar);
     intake.leave("moved");
     intake.leaveWrong();
-    ServerProcess server = ServerProcess.startQuickly(jar, data, engine.settings(data, postgres));
+    ServerProcess server = ServerProcess.startQuickly(jar, data, engine.settings(data, database));
     try (Door door = new Door(server)) {
-      Properties remembered = new StoreContent(door).write();
+      Properties remembered = new Properties();
+      // First, so that the delayed messages of StoreContent are still pending at the end.
+      StoredFeature.writeAll(server, door, remembered);
+      remembered.putAll(new StoreContent(door).write());
       try (Writer out = Files.newBufferedWriter(folder.resolve("remembered.properties"))) {
         remembered.store(out, null);
       }
@@ -87,7 +100,9 @@ final class StoreWriter {
     }
     intake.leave("left");
     if (engine.isOnPostgres()) {
-      dump(postgres, folder.resolve("dump.sql"));
+      dump(database, folder.resolve("dump.sql"));
+    } else if (engine == Engine.MARIADB) {
+      dumpMariaDb(database, folder.resolve("dump.sql"));
     }
     Path version = RESOURCES.resolve(System.getProperty("stores.version", "next"));
     Files.createDirectories(version);
@@ -114,12 +129,33 @@ final class StoreWriter {
   /** The whole database as statements that any connection can execute. */
   private static void dump(String url, Path file) throws IOException, InterruptedException {
     String libpq = url.substring("jdbc:".length()).replaceAll("&currentSchema=.*", "");
+    runInto(file, "pg_dump", "--inserts", "--no-owner", "--no-privileges", "--dbname", libpq);
+  }
+
+  /** Dumps the database with the cluster tables, and the database of the only shard. */
+  private static void dumpMariaDb(String url, Path file) throws IOException, InterruptedException {
+    int port = URI.create(url.substring("jdbc:".length())).getPort();
+    runInto(
+        file,
+        "mariadb-dump",
+        "--no-defaults",
+        "--host=127.0.0.1",
+        "--port=" + port,
+        "--user=root",
+        "--hex-blob",
+        "--skip-comments",
+        "--databases",
+        "mq",
+        "mq_0");
+  }
+
+  private static void runInto(Path file, String... command)
+      throws IOException, InterruptedException {
     Process process =
-        new ProcessBuilder(
-                "pg_dump", "--inserts", "--no-owner", "--no-privileges", "--dbname", libpq)
+        new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .redirectOutput(file.toFile())
             .start();
-    assertThat(process.waitFor()).as("exit status of pg_dump").isZero();
+    assertThat(process.waitFor()).as("exit status of %s", command[0]).isZero();
   }
 }

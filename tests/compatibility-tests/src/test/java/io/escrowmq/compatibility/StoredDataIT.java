@@ -3,6 +3,7 @@ package io.escrowmq.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerCommand;
 import io.escrowmq.server.process.ServerProcess;
@@ -11,6 +12,9 @@ import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -23,6 +27,7 @@ import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,8 +45,14 @@ final class StoredDataIT {
 
   static final String BACKUP_NAME = "kept";
 
+  private static final String MARIADB = Engine.MARIADB.title() + ".zip";
+
   static List<Path> stores() throws IOException {
-    return packed(file -> !file.endsWith(BACKUP));
+    return packed(file -> !file.endsWith(BACKUP) && !file.endsWith(MARIADB));
+  }
+
+  static List<Path> mariaDbStores() throws IOException {
+    return packed(file -> file.endsWith(MARIADB));
   }
 
   static List<Path> backups() throws IOException {
@@ -87,6 +98,21 @@ final class StoredDataIT {
     }
   }
 
+  @Tag("mariadb")
+  @ParameterizedTest
+  @MethodSource("mariaDbStores")
+  void aMariaDbClusterOpensWholeAndGoesOn(Path store, @TempDir Path folder) throws Exception {
+    PackedStore.unpack(store, folder);
+    try (DevMariaDb mariaDb = DevMariaDb.start()) {
+      String url = mariaDb.url("mq");
+      try (Connection connection = DriverManager.getConnection(url + "&allowMultiQueries=true");
+          Statement statement = connection.createStatement()) {
+        statement.execute(dump(folder));
+      }
+      check(Engine.MARIADB, folder, url);
+    }
+  }
+
   /** Without the lines that only {@code psql} understands. */
   private static String dump(Path folder) throws IOException {
     try (Stream<String> lines = Files.lines(folder.resolve("dump.sql"))) {
@@ -94,7 +120,7 @@ final class StoredDataIT {
     }
   }
 
-  private static void check(Engine engine, Path folder, String postgres) throws Exception {
+  private static void check(Engine engine, Path folder, String database) throws Exception {
     Path data = folder.resolve("data");
     Properties remembered = new Properties();
     try (Reader in = Files.newBufferedReader(folder.resolve("remembered.properties"))) {
@@ -102,15 +128,16 @@ final class StoredDataIT {
     }
     Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
     try (ServerProcess server =
-            ServerProcess.startQuickly(jar, data, engine.settings(data, postgres));
+            ServerProcess.startQuickly(jar, data, engine.settings(data, database));
         Door door = new Door(server)) {
       everythingIsThere(door, Files.readAllLines(folder.resolve("report.txt")));
       whatWasDueIsDelivered(door);
       transactionsAreDecided(door, remembered);
       usersAreKnownAndQueuesGoOn(server, door);
+      StoredFeature.verifyAll(server, door, remembered);
       server.stop();
     }
-    IntakeRows intake = new IntakeRows(engine, engine.intakeUrl(data, postgres));
+    IntakeRows intake = new IntakeRows(engine, engine.intakeUrl(data, database));
     assertThat(intake.rejected()).as("rejected rows of the intake").isOne();
   }
 
@@ -131,7 +158,7 @@ final class StoredDataIT {
           .atMost(PATIENCE)
           .until(() -> messages(door, due.getKey()), due.getValue()::equals);
     }
-    assertThat(bodies(door, StoreContent.DELAYED)).containsExactly("delayed");
+    assertThat(door.bodies(StoreContent.DELAYED)).containsExactly("delayed");
     assertThat(new Popping(door, StoreContent.POPPERS, StoreContent.POPPED).pop(2))
         .as("what was handed out and not acknowledged comes again")
         .extracting(message -> new String(message.getBody(), StandardCharsets.UTF_8))
@@ -139,14 +166,14 @@ final class StoredDataIT {
   }
 
   private static void transactionsAreDecided(Door door, Properties remembered) throws Exception {
-    List<String> before = bodies(door, StoreContent.PAYMENTS);
+    List<String> before = door.bodies(StoreContent.PAYMENTS);
     assertThat(before).containsExactly("committed", "joint-committed 0", "joint-committed 1");
     StoreContent.end(door, half(remembered, "open"), StoreContent.COMMIT);
     StoreContent.end(door, half(remembered, "committed"), StoreContent.COMMIT);
     StoreContent.commitJoint(door, remembered.getProperty("joint-open"));
     byHand(door, remembered.getProperty("open-by-hand.transactionId"), "rollback");
     byHand(door, remembered.getProperty("parked.transactionId"), "commit");
-    assertThat(bodies(door, StoreContent.PAYMENTS))
+    assertThat(door.bodies(StoreContent.PAYMENTS))
         .startsWith(before.toArray(String[]::new))
         .endsWith("open", "joint-open 0", "joint-open 1", "parked")
         .hasSize(before.size() + 4);
@@ -196,11 +223,5 @@ final class StoredDataIT {
 
   private static int messages(Door door, String topic) throws Exception {
     return door.get("/api/v1/topics/" + topic).path("messages").asInt();
-  }
-
-  private static List<String> bodies(Door door, String topic) throws Exception {
-    return door.messages(door.queue(topic, 0)).stream()
-        .map(message -> new String(message.getBody(), StandardCharsets.UTF_8))
-        .toList();
   }
 }

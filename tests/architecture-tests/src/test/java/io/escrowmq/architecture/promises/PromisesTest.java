@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -39,6 +40,9 @@ final class PromisesTest {
           "create table (?:if not exists )?\\S+?\\.(escrow_intake(?:_rejected|_state)?) \\((.+?)\\n\\)",
           Pattern.DOTALL);
   private static final Pattern COLUMN = Pattern.compile("(?m)^ {2}([a-z_]+) +([a-z]+)");
+
+  /** The code, name and support of a request. The remark in the last column may be reworded. */
+  private static final Pattern REQUEST_ROW = Pattern.compile("(?m)^\\| \\d+ \\|[^|]+\\|[^|]+\\|");
 
   @Test
   void settingsAndTheirDefaults() throws IOException {
@@ -145,8 +149,16 @@ final class PromisesTest {
     Path page = Path.of("..", "..", "docs", "rocketmq-compatibility.md");
     Baseline.check(
         "requests",
-        Files.readAllLines(page).stream().filter(line -> line.matches("\\| \\d+ \\| .*")).toList(),
+        REQUEST_ROW.matcher(Files.readString(page)).results().map(MatchResult::group).toList(),
         "Clients that nobody can change send these: answer them as before.");
+  }
+
+  @Test
+  void tablesOfEveryDatabase() throws IOException {
+    Baseline.check(
+        "tables",
+        SchemaScripts.columns(),
+        "Existing databases have these columns: change a table with a new migration script.");
   }
 
   @Test

@@ -1,0 +1,106 @@
+package io.escrowmq.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A complete saga, an undone saga, and a saga that waits for the answer to its second step. The
+ * messages have the format of {@code docs/formats/sagas.md}.
+ */
+record StoredSagas(Door door) implements StoredFeature {
+  private static final String BOOK = "book-hotel";
+  private static final String PAY = "take-payment";
+  private static final String ENDED = "travel-ended";
+  private static final String START =
+      """
+      {"saga":"travel","key":"%s","steps":[
+        {"name":"book-hotel","command":{"city":"Oslo"}},
+        {"name":"take-payment","command":{"cents":12000},"pivot":true}]}\
+      """;
+
+  @Override
+  public String name() {
+    return "sagas";
+  }
+
+  @Override
+  public void write(Properties remembered) throws Exception {
+    for (String topic : List.of(BOOK, PAY, ENDED)) {
+      door.createTopic(topic);
+    }
+    for (String key : List.of("complete", "undone", "running")) {
+      send(START.formatted(key));
+      answer(token(BOOK, key, "do"), "\"done\":{\"room\":7}");
+    }
+    answer(token(PAY, "complete", "do"), "\"done\":{\"receipt\":1}");
+    awaitStatus("complete", "COMPLETE");
+    answer(token(PAY, "undone", "do"), "\"refused\":\"no credit\"");
+    answer(token(BOOK, "undone", "undo"), "\"done\":null");
+    awaitStatus("undone", "UNDONE");
+    remembered.setProperty("saga.token", token(PAY, "running", "do"));
+    for (String key : List.of("complete", "undone")) {
+      remembered.setProperty("saga." + key, details(key).toString());
+    }
+  }
+
+  @Override
+  public void verify(Properties remembered) throws Exception {
+    for (String key : List.of("complete", "undone")) {
+      JsonNode written = Door.parse(remembered.getProperty("saga." + key));
+      assertThat(JsonFacts.of(key, details(key))).containsAll(JsonFacts.of(key, written));
+    }
+    assertThat(details("running").at("/saga/status").asString()).isEqualTo("RUNNING");
+    // The server handles both messages in order, and must ignore the repeated start.
+    send(START.formatted("complete"));
+    answer(remembered.getProperty("saga.token"), "\"done\":{\"receipt\":2}");
+    awaitStatus("running", "COMPLETE");
+    assertThat(details("complete").at("/saga/status").asString()).isEqualTo("COMPLETE");
+    assertThat(details("running").at("/saga/steps").findValuesAsString("answer"))
+        .containsExactly("{\"room\":7}", "{\"receipt\":2}");
+    assertThat(door.bodies(ENDED))
+        .extracting(body -> Door.parse(body).path("key").asString())
+        .containsExactly("complete", "undone", "running");
+  }
+
+  private void send(String json) throws Exception {
+    door.producer().send(StoreContent.message("EMQ_SAGA", json));
+  }
+
+  private void answer(String token, String outcome) throws Exception {
+    send("{\"token\":\"%s\",%s}".formatted(token, outcome));
+  }
+
+  /** Waits for a command, and returns the token that its answer needs. */
+  private String token(String step, String key, String action) {
+    return await(action + " " + step + " of " + key)
+        .atMost(TIMEOUT)
+        .until(() -> command(step, key, action), Optional::isPresent)
+        .orElseThrow()
+        .path("token")
+        .asString();
+  }
+
+  private Optional<JsonNode> command(String step, String key, String action) throws Exception {
+    return door.bodies(step).stream()
+        .map(Door::parse)
+        .filter(command -> command.path("key").asString().equals(key))
+        .filter(command -> command.path("action").asString().equals(action))
+        .findFirst();
+  }
+
+  private void awaitStatus(String key, String status) {
+    await("the saga " + key)
+        .atMost(TIMEOUT)
+        .until(() -> details(key).at("/saga/status").asString(), status::equals);
+  }
+
+  private JsonNode details(String key) throws Exception {
+    String id = door.get("/api/v1/sagas?saga=travel&key=" + key).at("/sagas/0/id").asString();
+    return door.get("/api/v1/sagas/" + id);
+  }
+}
