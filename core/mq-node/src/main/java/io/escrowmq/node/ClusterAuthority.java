@@ -5,7 +5,6 @@ import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Acls;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Principal;
-import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.protocol.security.Users;
 import java.util.List;
 import java.util.Optional;
@@ -53,60 +52,11 @@ final class ClusterAuthority implements Authority {
 
   @Override
   public Users users() {
-    return new UsersElsewhere();
+    return nameServer.refusing(Users.class, "secretsReadable", _ -> false);
   }
 
   @Override
   public Acls acls() {
-    return new AclsElsewhere();
-  }
-
-  private final class UsersElsewhere implements Users {
-    @Override
-    public Optional<User> find(String name) {
-      throw nameServer.refusal();
-    }
-
-    @Override
-    public List<User> list() {
-      throw nameServer.refusal();
-    }
-
-    @Override
-    public void create(User user) {
-      throw nameServer.refusal();
-    }
-
-    @Override
-    public void change(User user) {
-      throw nameServer.refusal();
-    }
-
-    @Override
-    public void delete(String name) {
-      throw nameServer.refusal();
-    }
-
-    @Override
-    public boolean secretsReadable() {
-      return false;
-    }
-  }
-
-  private final class AclsElsewhere implements Acls {
-    @Override
-    public Optional<Acl> find(String user) {
-      throw nameServer.refusal();
-    }
-
-    @Override
-    public List<Acl> list() {
-      throw nameServer.refusal();
-    }
-
-    @Override
-    public void put(Acl acl) {
-      throw nameServer.refusal();
-    }
+    return nameServer.refusing(Acls.class);
   }
 }

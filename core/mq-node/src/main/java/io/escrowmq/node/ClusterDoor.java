@@ -60,27 +60,27 @@ final class ClusterDoor implements BrokerServices, TopicServices {
 
   @Override
   public SendServices sending() {
-    return nameServer;
+    return nameServer.sending();
   }
 
   @Override
   public ConsumeServices consuming() {
-    return nameServer;
+    return nameServer.refusing(ConsumeServices.class);
   }
 
   @Override
   public GroupServices groups() {
-    return nameServer;
+    return nameServer.groups();
   }
 
   @Override
   public OffsetServices offsets() {
-    return nameServer;
+    return nameServer.refusing(OffsetServices.class);
   }
 
   @Override
   public Operations operations() {
-    return nameServer;
+    return nameServer.operations();
   }
 
   @Override

@@ -18,9 +18,6 @@ public record ClusterSettings(
     ShardNodes nodes,
     Map<String, Map<String, String>> front) {
 
-  /** How long a lease lasts by default. */
-  public static final Duration DEFAULT_LEASE = Duration.ofSeconds(6);
-
   public ClusterSettings {
     if (shards < 1 || shards > 1024) {
       throw new IllegalArgumentException("shards must be 1 to 1024: " + shards);

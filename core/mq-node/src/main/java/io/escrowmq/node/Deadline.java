@@ -2,6 +2,8 @@ package io.escrowmq.node;
 
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** The moment at which a close stops being patient. */
 final class Deadline {
@@ -15,6 +17,16 @@ final class Deadline {
   Deadline(TimeSource time, Duration grace) {
     this.time = time;
     this.endNanos = time.nanos() + grace.toNanos();
+  }
+
+  /** Returns whether the latch opened in time. An interrupt ends the wait and stays set. */
+  static boolean await(CountDownLatch latch, Duration timeout) {
+    try {
+      return latch.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /** What is left, at least zero. */

@@ -184,10 +184,11 @@ public final class EscrowCluster implements RunningServer {
   }
 
   private List<Authority> authoritiesHere() {
-    return keeper.owned().stream()
-        .flatMap(shard -> Optional.ofNullable(nodeOf(shard.shard())).stream())
-        .map(node -> node.broker().authority())
-        .toList();
+    return nodesHere().map(node -> node.broker().authority()).toList();
+  }
+
+  private Stream<EscrowNode> nodesHere() {
+    return keeper.owned().stream().flatMap(shard -> Stream.ofNullable(nodeOf(shard.shard())));
   }
 
   private @Nullable EscrowNode nodeOf(int shard) {
@@ -333,13 +334,7 @@ public final class EscrowCluster implements RunningServer {
   /** What the shards here say, which are parts of one database; nothing while there are none. */
   @Override
   public Set<Mishap> survives() {
-    for (OwnedShard shard : keeper.owned()) {
-      EscrowNode node = nodeOf(shard.shard());
-      if (node != null) {
-        return node.survives();
-      }
-    }
-    return Set.of();
+    return nodesHere().findFirst().map(EscrowNode::survives).orElse(Set.of());
   }
 
   @Override
@@ -406,10 +401,7 @@ public final class EscrowCluster implements RunningServer {
 
   /** The same after earlier looks, so that what was counted here stays when its shard leaves. */
   public SortedMap<String, Long> statistics(ShardFigures<EscrowNode> figures) {
-    List<EscrowNode> serving =
-        keeper.owned().stream()
-            .flatMap(shard -> Optional.ofNullable(nodeOf(shard.shard())).stream())
-            .toList();
+    List<EscrowNode> serving = nodesHere().toList();
     SortedMap<String, Long> all = figures.of(serving);
     all.put("cluster-shards", (long) keeper.view().shards().size());
     all.put("cluster-shards-served-here", (long) serving.size());

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -206,7 +205,7 @@ public final class EscrowNode implements RunningServer {
 
   /** Waits until a closing node is silent and has left its ports; false if that takes longer. */
   boolean awaitSilence(Duration atMost) {
-    return await(silent, atMost);
+    return Deadline.await(silent, atMost);
   }
 
   private void end(Duration grace) {
@@ -257,17 +256,8 @@ public final class EscrowNode implements RunningServer {
 
   private void awaitClosed() {
     Duration patience = settings.shutdownGrace().plus(Deadline.SLACK.multipliedBy(STEPS));
-    if (!await(closed, patience)) {
+    if (!Deadline.await(closed, patience)) {
       log.warn("another thread is still closing the node");
-    }
-  }
-
-  private static boolean await(CountDownLatch latch, Duration atMost) {
-    try {
-      return latch.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 

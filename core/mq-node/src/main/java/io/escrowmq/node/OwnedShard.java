@@ -4,7 +4,6 @@ import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.spi.storage.ShardLeases.ShardLease;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,12 +61,7 @@ final class OwnedShard {
 
   /** Waits until the node has left its ports: for the end of its start, and as long for its own. */
   boolean awaitSilence(Duration atMost) {
-    try {
-      if (!opened.await(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
-        return false;
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Deadline.await(opened, atMost)) {
       return false;
     }
     EscrowNode served = node;

@@ -1,5 +1,6 @@
 package io.escrowmq.node.names;
 
+import io.escrowmq.broker.operating.BrokerOperations;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ConsumeServices;
@@ -32,7 +33,7 @@ public final class NamedBroker implements BrokerServices {
   private final NamedConsuming consuming;
   private final NamedGroups groups;
   private final NamedOffsets offsets;
-  private final NamedOperations operations;
+  private final Operations operations;
   private volatile BrokerIdentity identity;
 
   private NamedBroker(BrokerServices broker, List<String> names, int index, ResetRelay resets) {
@@ -46,7 +47,25 @@ public final class NamedBroker implements BrokerServices {
     this.consuming = new NamedConsuming(broker, share);
     this.groups = new NamedGroups(broker, share);
     this.offsets = new NamedOffsets(broker, share);
-    this.operations = new NamedOperations(broker, share, resets);
+    this.operations = operations(broker.operations(), share, resets);
+  }
+
+  /** Figures are the whole broker's under every name; groups are as far as a name has queues. */
+  private static Operations operations(Operations whole, Share share, ResetRelay resets) {
+    return new BrokerOperations(
+        new NamedDirectory(whole.groups(), share, resets),
+        whole.values(),
+        whole::statistics,
+        whole::rates,
+        whole.transactionDesk(),
+        whole.messageDesk(),
+        whole.sagaDesk(),
+        whole.streamDesk(),
+        whole.deviceDesk(),
+        whole.auditLog(),
+        whole.flow(),
+        whole.retention(),
+        whole.startedAtMs());
   }
 
   /** One door for each of at least two names; the first is the broker's own. */
