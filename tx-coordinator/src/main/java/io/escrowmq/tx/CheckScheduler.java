@@ -17,13 +17,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Walks through the transactions that are due for a question. The order is the store's own ({@code
@@ -290,17 +288,12 @@ final class CheckScheduler implements AutoCloseable {
       } catch (StorageException.Closed e) {
         return;
       } catch (RuntimeException e) {
-        events.checkError("A round of transaction checks was broken off", unwrapped(e));
+        events.checkError("A round of transaction checks was broken off", Stages.unwrapped(e));
         pauseMs = ERROR_PAUSE_MS;
       }
       if (!closed && !sweepSoon.get()) {
         LockSupport.parkNanos(this, pauseMs * 1_000_000);
       }
     }
-  }
-
-  private static Throwable unwrapped(RuntimeException e) {
-    @Nullable Throwable cause = e.getCause();
-    return e instanceof CompletionException && cause != null ? cause : e;
   }
 }

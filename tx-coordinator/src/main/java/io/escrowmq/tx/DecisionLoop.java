@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,20 +16,39 @@ import java.util.function.Supplier;
  * what it was decided from. Whoever calls never waits: reads run on virtual threads, and what
  * follows a write on the thread that completes it. Thread-safe.
  */
-final class DecisionLoop {
+public final class DecisionLoop {
 
   /** Reads at the same time; more wait their turn. */
   private static final int MOST_READS = 128;
 
-  private final Storage storage;
+  private final Function<WriteBatch, CompletionStage<WriteReceipt>> writer;
+  private final Executor reader;
   private final Semaphore reads = new Semaphore(MOST_READS);
 
   DecisionLoop(Storage storage) {
-    this.storage = storage;
+    this(storage::write, task -> Thread.ofVirtual().name("tx-read").start(task));
+  }
+
+  private DecisionLoop(
+      Function<WriteBatch, CompletionStage<WriteReceipt>> writer, Executor reader) {
+    this.writer = writer;
+    this.reader = reader;
+  }
+
+  /**
+   * Runs the loop on the calling thread, for a caller that may block. The rules may block too.
+   *
+   * @param writer writes a batch and waits for its receipt
+   */
+  public static <F, R> R runBlocking(
+      Function<WriteBatch, WriteReceipt> writer, Supplier<F> look, Rules<F, R> rules) {
+    DecisionLoop loop =
+        new DecisionLoop(writer.andThen(CompletableFuture::completedFuture), Runnable::run);
+    return Stages.await(loop.run(look, rules));
   }
 
   /** What to do next about a request. */
-  sealed interface Step<R> {
+  public sealed interface Step<R> {
 
     /** Say this: the request is over. */
     record Answer<R>(R value) implements Step<R> {}
@@ -40,14 +60,24 @@ final class DecisionLoop {
      * Look again: somebody else was first.
      *
      * @param mostTries after so many the request fails
-     * @param hopeless what its error says then
+     * @param exhausted supplies the result after the last try, or throws
      */
-    record Again<R>(int mostTries, String hopeless) implements Step<R> {}
+    record Again<R>(int mostTries, Supplier<R> exhausted) implements Step<R> {
+
+      /** A retry that ends in an {@link IllegalStateException} with the given message. */
+      Again(int mostTries, String hopeless) {
+        this(
+            mostTries,
+            () -> {
+              throw new IllegalStateException(hopeless);
+            });
+      }
+    }
   }
 
   /** How one kind of request is decided. Never waits; what it throws fails the request. */
   @FunctionalInterface
-  interface Rules<F, R> {
+  public interface Rules<F, R> {
 
     /**
      * @param known what the store said
@@ -66,7 +96,7 @@ final class DecisionLoop {
             reads.release();
           }
         },
-        task -> Thread.ofVirtual().name("tx-read").start(task));
+        reader);
   }
 
   /**
@@ -90,15 +120,13 @@ final class DecisionLoop {
     return switch (step) {
       case Step.Answer<R> answer -> CompletableFuture.completedFuture(answer.value());
       case Step.Write<R> write ->
-          storage
-              .write(write.batch())
+          writer
+              .apply(write.batch())
               .thenCompose(receipt -> take(write.then().apply(receipt), look, rules, tries));
-      case Step.Again<R> again -> {
-        if (tries >= again.mostTries()) {
-          throw new IllegalStateException(again.hopeless());
-        }
-        yield lookAndDecide(look, rules, tries + 1);
-      }
+      case Step.Again<R> again ->
+          tries < again.mostTries()
+              ? lookAndDecide(look, rules, tries + 1)
+              : CompletableFuture.completedFuture(again.exhausted().get());
     };
   }
 }

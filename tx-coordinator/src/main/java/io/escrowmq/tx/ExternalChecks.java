@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -139,10 +138,7 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
                 question.producerGroup(),
                 line.check.name(),
                 pauseMs,
-                String.valueOf(
-                    error instanceof CompletionException && error.getCause() != null
-                        ? error.getCause()
-                        : error));
+                String.valueOf(Stages.unwrapped(error)));
           }
           return error == null
               ? answered(line.check, question, answer)

@@ -19,8 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Decisions by people, each with a reason, and where the four-eyes rule is on by two of them. A
@@ -93,7 +91,8 @@ public final class OperatorDecisions {
     }
     DecisionMaker voter = DecisionMaker.operator(operator, reason);
     Vote vote =
-        await(loop.run(() -> look(handle), (known, _) -> vote(handle, decision, voter, known)));
+        Stages.await(
+            loop.run(() -> look(handle), (known, _) -> vote(handle, decision, voter, known)));
     return switch (vote) {
       case Vote.Waiting it -> it.verdict();
       // Decided or unknown: the coordinator tells, and notes a conflict; it can decide nothing.
@@ -116,7 +115,7 @@ public final class OperatorDecisions {
    */
   public boolean rearm(Handle handle, String operator, String reason) {
     check(operator, reason);
-    return await(coordinator.rearm(handle, DecisionMaker.operator(operator, reason)));
+    return Stages.await(coordinator.rearm(handle, DecisionMaker.operator(operator, reason)));
   }
 
   /**
@@ -131,7 +130,7 @@ public final class OperatorDecisions {
       return false;
     }
     Proposal proposal = ProposalRow.decode(row.get().value()).proposal();
-    return await(
+    return Stages.await(
             storage.write(
                 WriteBatch.of(
                     require(row.get()),
@@ -245,7 +244,7 @@ public final class OperatorDecisions {
 
   private Verdict end(Handle handle, Decision decision, String operator, String reason) {
     return verdict(
-        await(
+        Stages.await(
             coordinator.end(
                 new DecisionRequest(
                     handle, "", decision, DecisionMaker.operator(operator, reason)))));
@@ -274,7 +273,7 @@ public final class OperatorDecisions {
   }
 
   private void discard(TableRow row) {
-    await(
+    Stages.await(
         storage.write(
             WriteBatch.of(require(row), new Mutation.Delete(PROPOSALS_TABLE, row.key()))));
   }
@@ -322,14 +321,6 @@ public final class OperatorDecisions {
     if (reason.isBlank() || reason.length() > MAX_REASON) {
       throw new IllegalArgumentException(
           "a decision by hand needs a reason of 1 to " + MAX_REASON + " characters");
-    }
-  }
-
-  private static <T> T await(CompletionStage<T> stage) {
-    try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 }
