@@ -11,7 +11,6 @@ import io.escrowmq.broker.members.Groups;
 import io.escrowmq.broker.members.StartOffsets;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.Encoder;
-import io.escrowmq.broker.messages.StoredProperties;
 import io.escrowmq.broker.offsets.Offsets;
 import io.escrowmq.broker.operating.BrokerOperations;
 import io.escrowmq.broker.operating.Directory;
@@ -32,6 +31,7 @@ import io.escrowmq.broker.sagas.SagaMail;
 import io.escrowmq.broker.sagas.StoredSagaDesk;
 import io.escrowmq.broker.sending.DelayedMessages;
 import io.escrowmq.broker.sending.KeyedMessages;
+import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.Redelivery;
 import io.escrowmq.broker.sending.RepeatedSends;
 import io.escrowmq.broker.sending.Replies;
@@ -99,7 +99,7 @@ final class BrokerParts {
             new BrokerIdentity(
                 settings.cluster(), settings.name(), settings.region(), NOT_ADVERTISED));
     Encoder encoder = new Encoder(identity::get);
-    DeliveryTimes times = DeliveryTimes.by(settings);
+    MessageAdmission admission = admission(encoder, core.ids());
     AcknowledgeTimes acknowledged = core.counters().flow.acknowledged();
     Inlet inlet = new Inlet(core.storage(), core.gate(), acknowledged);
     DelayedMessages delayed =
@@ -111,7 +111,7 @@ final class BrokerParts {
             core.background(),
             new Redelivery.Parts(
                 core.topics(), inlet, encoder, delayed, sendBacks, core.counters()),
-            times,
+            DeliveryTimes.by(settings),
             core.registry().table());
     Sending.Parts ways =
         new Sending.Parts(
@@ -119,17 +119,18 @@ final class BrokerParts {
             core.topics(),
             core.registry().table(),
             inlet,
-            encoder,
+            admission,
             core.ids(),
+            core.delivery(),
             delayed,
-            new KeyedMessages(core.storage(), core.background(), inlet, delayed),
+            new KeyedMessages(admission, core.background(), inlet, delayed, core.counters()),
             new RepeatedSends(core.storage(), core.background(), core.ids(), core.counters()),
-            new Transactions(core.coordinator(), core.gate(), encoder, core.checks(), acknowledged),
+            new Transactions(core.coordinator(), core.gate(), core.checks(), acknowledged),
             redelivery,
             new Replies(core.registry().clients(), encoder, time, core.authority()),
             core.audit(),
             core.counters());
-    sending = new Sending(ways, time, settings, times, core.coordinator().joint());
+    sending = new Sending(ways, settings, core.coordinator().joint());
     Devices.Kept kept = new Devices.Kept(core.sessions(), core.ages());
     devices = new Devices(ways, sending, settings, core.background(), core.authority(), kept);
     ReadSide side = readSide(redelivery);
@@ -138,9 +139,14 @@ final class BrokerParts {
     groups = new Groups(core.registry(), core.topics(), side.filters(), startOffsets);
     offsets = new Offsets(core.storage(), core.topics(), core.offsets(), side.checks());
     rates = new Rates(core.counters(), time);
-    engines = new Engines(new SagaEngine(sagaWorld()), streams(side, inlet, encoder));
+    engines = new Engines(new SagaEngine(sagaWorld()), streams(side, inlet, encoder, admission));
     operations = operations(side, inlet, encoder, sendBacks);
     housekeeping = new Housekeeping(core.background(), core.counters());
+  }
+
+  private MessageAdmission admission(Encoder encoder, Ids ids) {
+    return new MessageAdmission(
+        core.settings(), core.gate(), core.topics(), ids, encoder, core.background().time());
   }
 
   private ReadSide readSide(Redelivery redelivery) {
@@ -160,22 +166,26 @@ final class BrokerParts {
         core.counters());
   }
 
-  private StreamEngine streams(ReadSide side, Inlet inlet, Encoder encoder) {
+  private StreamEngine streams(
+      ReadSide side, Inlet inlet, Encoder encoder, MessageAdmission admission) {
     return new StreamEngine(
         new StreamEngine.World(
-            side, inlet, groups, encoder, core.ids(), core.audit(), core.settings(), core.clock()));
+            side,
+            inlet,
+            admission,
+            groups,
+            encoder,
+            core.ids(),
+            core.audit(),
+            core.settings(),
+            core.clock()));
   }
 
   private SagaEngine.World sagaWorld() {
-    StoredProperties properties =
-        new StoredProperties(core.settings().cluster(), core.settings().region());
+    Encoder encoder = new Encoder(identity::get);
     SagaMail mail =
         new SagaMail(
-            core.topics(),
-            new Encoder(identity::get),
-            core.ids(),
-            properties,
-            core.background().time());
+            core.topics(), encoder, admission(encoder, core.ids()), core.background().time());
     return new SagaEngine.World(
         core.storage(),
         core.background(),
@@ -288,7 +298,7 @@ final class BrokerParts {
     TimeSource time = core.background().time();
     Encoder encoder = new Encoder(identity::get);
     IntakeMessages messages =
-        new IntakeMessages(core.settings(), core.topics(), encoder, ids, time);
+        new IntakeMessages(core.settings(), core.topics(), encoder, admission(encoder, ids));
     return new Intakes(
         new IntakeMover.World(core.gate(), messages, core.delivery(), core.counters(), time));
   }
@@ -301,11 +311,15 @@ final class BrokerParts {
     return statistics;
   }
 
-  boolean drain(Duration atMost) {
+  private void stopServing() {
     engines.sagas().close();
     core.gate().close();
     engines.streams().close();
     consuming.close();
+  }
+
+  boolean drain(Duration atMost) {
+    stopServing();
     TimeSource time = core.background().time();
     long deadline = time.nanos() + atMost.toNanos();
     CountDownLatch never = new CountDownLatch(1);
@@ -326,10 +340,7 @@ final class BrokerParts {
     if (listening == null) {
       return false;
     }
-    engines.sagas().close();
-    core.gate().close();
-    engines.streams().close();
-    consuming.close();
+    stopServing();
     listening.close();
     housekeeping.close();
     core.clock().close();

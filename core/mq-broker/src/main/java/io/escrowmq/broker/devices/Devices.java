@@ -54,7 +54,7 @@ public final class Devices {
     this.tables = new DeviceTables(storage, kept.ages());
     this.desk = kept.sessions();
     PathRights rights = new PathRights(authority, settings.cluster());
-    this.sending = new DeviceSending(parts, usual, settings, background.time(), rights, retained);
+    this.sending = new DeviceSending(parts, usual, rights, retained);
   }
 
   /** What devices share with the retention. */

@@ -1,15 +1,12 @@
 package io.escrowmq.broker.intake;
 
-import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.Encoder;
-import io.escrowmq.broker.messages.PropertyScan;
-import io.escrowmq.broker.messages.StoredProperties;
 import io.escrowmq.broker.runtime.Failures;
-import io.escrowmq.broker.runtime.Ids;
-import io.escrowmq.broker.sagas.SagaChecks;
-import io.escrowmq.broker.sending.SendChecks;
+import io.escrowmq.broker.sending.AdmittedMessage;
+import io.escrowmq.broker.sending.MessageAdmission;
+import io.escrowmq.broker.sending.SagaChecks;
+import io.escrowmq.broker.sending.SendOrigin;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.Topics;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -17,22 +14,14 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
-import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.HoldId;
-import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.IntakeRow;
-import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
-import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What becomes of a row that an application left in its database: the same that becomes of a
@@ -47,35 +36,19 @@ public final class IntakeMessages {
 
   private final Topics topics;
   private final Encoder encoder;
-  private final TimeSource time;
-  private final SendChecks checks;
-  private final StoredProperties properties;
-  private final DeliveryTimes deliveryTimes;
+  private final MessageAdmission admission;
   private final int queuesOfNewTopics;
 
   public IntakeMessages(
-      BrokerSettings settings, Topics topics, Encoder encoder, Ids ids, TimeSource time) {
+      BrokerSettings settings, Topics topics, Encoder encoder, MessageAdmission admission) {
     this.topics = topics;
     this.encoder = encoder;
-    this.time = time;
-    this.checks = new SendChecks(settings, ids, topics);
-    this.properties = new StoredProperties(settings.cluster(), settings.region());
-    this.deliveryTimes = DeliveryTimes.by(settings);
+    this.admission = admission;
     this.queuesOfNewTopics = settings.topics().queues();
   }
 
-  /**
-   * A row on its way.
-   *
-   * @param hold under which it waits for its time; null if it is visible at once
-   */
-  public record Planned(
-      IntakeRow row, Mutation mutation, Message message, @Nullable HoldId hold, long deliverAtMs) {
-
-    public String topic() {
-      return message.queueId().topic();
-    }
-  }
+  /** An admitted row and the write that stores its message. */
+  public record Planned(IntakeRow row, AdmittedMessage.MessageWrite write) {}
 
   /**
    * Decides where a row goes; creates its topic if the rules allow it, which blocks.
@@ -89,29 +62,9 @@ public final class IntakeMessages {
       if (!row.defect().isEmpty()) {
         throw illegal(row.defect(), "Correct the row.");
       }
-      String key = uniqueKey(source, row);
-      String text = text(row, key);
-      PropertyScan scan = new PropertyScan(text);
-      if (scan.wantsTransaction()) {
-        throw illegal(
-            "a message that was enqueued in a transaction cannot be a half message",
-            "Leave the property " + MessageProperties.TRANSACTION + " out.");
-      }
-      TopicConfig topic = topic(row.topic());
-      SendRequest request = request(row, text);
-      QueueId queue = checks.queueFor(request, topic);
-      checks.checkSize(request);
-      checks.checkKind(topic, scan);
-      long deliverAtMs =
-          scan.wantsDelay() ? deliveryTimes.of(scan, time.nowMs()) : DeliveryTimes.NOW;
-      Message message = encoder.plain(request, queue, properties.of(text, scan, key));
-      if (deliverAtMs == DeliveryTimes.NOW) {
-        return new Planned(row, new Mutation.Append(queue, message), message, null, deliverAtMs);
-      }
-      HoldId id = Ids.ofDelayed(queue.topic(), key, deliverAtMs, 0);
-      Mutation hold =
-          new Mutation.Hold(id, queue, message, HoldKind.DELAY, deliverAtMs, Bytes.EMPTY);
-      return new Planned(row, hold, message, id, deliverAtMs);
+      SendRequest request = request(row, text(row, uniqueKey(source, row)));
+      TopicConfig topic = admission.awaitTopic(request, SendOrigin.INTAKE);
+      return new Planned(row, admission.admit(request, topic, SendOrigin.INTAKE).toWrite());
     });
   }
 
@@ -133,16 +86,6 @@ public final class IntakeMessages {
       all.addAll(SagaChecks.read(row.body(), 0).topics());
     }
     return all;
-  }
-
-  private TopicConfig topic(String name) {
-    if (TopicNames.isRetry(name) || TopicNames.isDeadLetter(name)) {
-      throw illegal("the topic " + name + " belongs to a group", "Name a topic of your own.");
-    }
-    TopicConfig found = topics.find(name);
-    return found == null
-        ? Failures.await(topics.createForSend(name, "", queuesOfNewTopics))
-        : found;
   }
 
   private static String text(IntakeRow row, String key) {
@@ -172,6 +115,7 @@ public final class IntakeMessages {
   private SendRequest request(IntakeRow row, String text) {
     return new SendRequestBuilder(row.topic())
         .sender(PRODUCER_GROUP, "", encoder.storeHost(), row.enqueuedAtMs())
+        .newTopic("", queuesOfNewTopics)
         .contents(text, row.body())
         .build();
   }

@@ -280,8 +280,8 @@ public final class IntakeMover implements Runnable {
     WriteBatch.Builder batch = WriteBatch.builder().durability(Durability.DURABLE);
     long bytes = 0;
     for (Planned one : planned) {
-      batch.add(one.mutation());
-      bytes += one.message().size();
+      batch.add(one.write().mutation());
+      bytes += one.write().message().size();
     }
     long weight = bytes;
     MovedRows rows = MovedRows.of(planned.stream().map(Planned::row).toList());
@@ -313,11 +313,7 @@ public final class IntakeMover implements Runnable {
 
   private void sent(Planned one) {
     tally.moved.increment();
-    world.counters().sent(one.topic(), 1, one.message().size());
-    if (one.hold() != null) {
-      world.counters().heldDelayed.increment();
-      world.delivery().expect(one.hold(), one.deliverAtMs());
-    }
+    one.write().onStored(world.counters(), world.delivery());
   }
 
   private void reject(IntakeRow row, String reason) {

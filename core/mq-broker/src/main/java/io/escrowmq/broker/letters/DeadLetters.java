@@ -16,7 +16,8 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
-import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.tx.DecisionLoop;
+import io.escrowmq.tx.DecisionLoop.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -129,22 +130,12 @@ record DeadLetters(
     }
 
     void run() {
-      int collisions = 0;
       while (!left.isEmpty()) {
-        Batch batch = next();
-        if (batch.letters.isEmpty() || write(batch)) {
-          sent += batch.letters.size();
-          before += batch.before;
-          gone += batch.gone;
-        } else if (++collisions < MOST_COLLISIONS) {
-          // Somebody sent one of these in this moment: look again which are left.
-          batch.taken.reversed().forEach(left::addFirst);
-        } else {
-          throw new BrokerException(
-              ErrorCode.ILLEGAL_OPERATION,
-              "others send the same letters of group " + order.consumerGroup() + " at this moment",
-              "Look which are left, and try again.");
-        }
+        Batch batch =
+            DecisionLoop.runBlocking(inlet::writeAndWait, this::next, (it, _) -> write(it));
+        sent += batch.letters.size();
+        before += batch.before;
+        gone += batch.gone;
       }
     }
 
@@ -169,13 +160,32 @@ record DeadLetters(
       return batch;
     }
 
-    private boolean write(Batch batch) {
+    private Step<Batch> write(Batch batch) {
+      if (batch.letters.isEmpty()) {
+        return new Step.Answer<>(batch);
+      }
       Map<String, Object> what =
           Map.of("messages", batch.letters.size(), "to", target.name().toLowerCase(Locale.ROOT));
       batch.mutations.add(
           audit.record("dead-letter.resend", order.consumerGroup(), Map.of(), what));
-      return Failures.await(
-          inlet.write(batch.mutations.build(), batch.bytes, WriteReceipt::applied));
+      return new Step.Write<>(
+          batch.mutations.build(),
+          receipt -> receipt.applied() ? new Step.Answer<>(batch) : retry(batch));
+    }
+
+    private Step<Batch> retry(Batch batch) {
+      // Somebody sent one of these in this moment: look again which are left.
+      batch.taken.reversed().forEach(left::addFirst);
+      return new Step.Again<>(
+          MOST_COLLISIONS,
+          () -> {
+            throw new BrokerException(
+                ErrorCode.ILLEGAL_OPERATION,
+                "others send the same letters of group "
+                    + order.consumerGroup()
+                    + " at this moment",
+                "Look which are left, and try again.");
+          });
     }
 
     private final class Batch {

@@ -2,6 +2,7 @@ package io.escrowmq.broker.letters;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Resend;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Target;
@@ -109,20 +110,10 @@ final class ResendRows {
   static void forEach(
       Tables tables, QueueId letters, long from, long end, BiConsumer<Long, TableRow> listener) {
     Optional<Bytes> after = from == 0 ? Optional.empty() : Optional.of(key(letters, from - 1));
-    while (true) {
-      List<TableRow> page = tables.scan(TABLE, prefix(letters), after, PAGE);
-      for (TableRow row : page) {
-        long offset = offsetOf(row.key());
-        if (offset >= end) {
-          return;
-        }
-        listener.accept(offset, row);
-      }
-      if (page.size() < PAGE) {
-        return;
-      }
-      after = Optional.of(page.getLast().key());
-    }
+    TableScan.pages(tables, TABLE, prefix(letters), after, PAGE)
+        .flatMap(List::stream)
+        .takeWhile(row -> offsetOf(row.key()) < end)
+        .forEach(row -> listener.accept(offsetOf(row.key()), row));
   }
 
   static long offsetOf(Bytes key) {

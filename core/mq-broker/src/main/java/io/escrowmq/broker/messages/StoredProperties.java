@@ -35,23 +35,11 @@ public final class StoredProperties {
     own = without(own, MessageProperties.CLUSTER, scan.cluster);
     own = without(own, MessageProperties.REGION, scan.region);
     own = without(own, MessageProperties.TRACE_ON, scan.traceOn);
-    StringBuilder result = new StringBuilder(own.length() + common.length() + 64).append(own);
-    if (!own.isEmpty() && own.charAt(own.length() - 1) != VALUE_END) {
-      result.append(VALUE_END);
-    }
     if (scan.uniqueKey == null) {
-      result.append(MessageProperties.append("", MessageProperties.UNIQUE_KEY, uniqueKey));
+      own = MessageProperties.append(own, MessageProperties.UNIQUE_KEY, uniqueKey);
     }
-    return result.append(common).toString();
-  }
-
-  /**
-   * The same for a message that the server makes itself.
-   *
-   * @param own whole properties, none of which the server adds
-   */
-  public String ofOwn(String own, String uniqueKey) {
-    return MessageProperties.append(own, MessageProperties.UNIQUE_KEY, uniqueKey) + common;
+    boolean terminated = own.isEmpty() || own.charAt(own.length() - 1) == VALUE_END;
+    return terminated ? own.concat(common) : own + VALUE_END + common;
   }
 
   private static String without(String text, String name, @Nullable String value) {

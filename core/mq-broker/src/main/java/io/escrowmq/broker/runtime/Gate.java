@@ -75,6 +75,17 @@ public final class Gate {
     return stage;
   }
 
+  /**
+   * Serves a non-blocking request if the broker is open. Shutdown waits for the request, and every
+   * failure completes the returned stage with a {@link BrokerException}.
+   */
+  public <T> CompletionStage<T> serve(Supplier<CompletionStage<T>> request) {
+    return Failures.translateStage(() -> {
+      checkOpen();
+      return during(() -> Failures.unwrapped(request.get()));
+    });
+  }
+
   public void leave(long bytes) {
     inFlightBytes.addAndGet(-bytes);
   }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.runtime;
 
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
@@ -36,6 +37,21 @@ public record Inlet(Storage storage, Gate gate, AcknowledgeTimes times) {
       throw e;
     }
     return answer;
+  }
+
+  /** Writes a batch of appends and table rows, and blocks until the store has answered. */
+  public WriteReceipt writeAndWait(WriteBatch batch) {
+    long bytes = 0;
+    for (Mutation mutation : batch.mutations()) {
+      bytes +=
+          switch (mutation) {
+            case Mutation.Append append -> append.message().size();
+            case Mutation.Put put -> put.key().size() + put.value().size();
+            case Mutation.Delete delete -> delete.key().size();
+            default -> 0;
+          };
+    }
+    return Failures.await(write(batch, bytes, receipt -> receipt));
   }
 
   private static <T> void settle(

@@ -3,9 +3,9 @@ package io.escrowmq.broker.runtime;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads a whole table page by page. */
 public final class TableScan {
@@ -19,15 +19,18 @@ public final class TableScan {
   }
 
   public static List<TableRow> all(Tables tables, String table, Bytes prefix) {
-    List<TableRow> rows = new ArrayList<>();
-    Optional<Bytes> after = Optional.empty();
-    while (true) {
-      List<TableRow> page = tables.scan(table, prefix, after, PAGE);
-      rows.addAll(page);
-      if (page.size() < PAGE) {
-        return rows;
-      }
-      after = Optional.of(page.getLast().key());
-    }
+    return pages(tables, table, prefix, Optional.empty(), PAGE).flatMap(List::stream).toList();
+  }
+
+  /** Returns the non-empty pages of rows after a key. Later pages are read on demand. */
+  public static Stream<List<TableRow>> pages(
+      Tables tables, String table, Bytes prefix, Optional<Bytes> after, int pageSize) {
+    return Stream.iterate(
+        tables.scan(table, prefix, after, pageSize),
+        page -> !page.isEmpty(),
+        page ->
+            page.size() < pageSize
+                ? List.of()
+                : tables.scan(table, prefix, Optional.of(page.getLast().key()), pageSize));
   }
 }

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.sagas;
 
 import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.sending.SagaChecks;
 import io.escrowmq.saga.coordinator.Digests;
 import io.escrowmq.saga.coordinator.Saga;
 import io.escrowmq.saga.coordinator.Steering;

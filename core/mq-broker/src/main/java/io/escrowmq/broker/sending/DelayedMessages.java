@@ -15,7 +15,6 @@ import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,13 +44,7 @@ public final class DelayedMessages {
     this.counters = counters;
   }
 
-  /** Holds the message, findable by its unique key. */
-  public CompletionStage<HoldId> hold(
-      QueueId queue, Message message, String uniqueKey, long deliverAtMs) {
-    return hold(queue, message, uniqueKey, deliverAtMs, Optional.empty());
-  }
-
-  /** The same with the record of whoever sent it. */
+  /** Holds the message, findable by its unique key, and writes the audit record if there is one. */
   CompletionStage<HoldId> hold(
       QueueId queue,
       Message message,
@@ -71,30 +64,6 @@ public final class DelayedMessages {
    */
   CompletionStage<Outcome> holdOnce(HoldId id, Message message, long deliverAtMs) {
     return write(id, new Wanted(message.queueId(), message, deliverAtMs, Optional.empty()));
-  }
-
-  /**
-   * Holds a message with a new unique key, and changes rows in the same batch.
-   *
-   * @return false if a precondition among the rows failed
-   */
-  public CompletionStage<Boolean> holdWith(
-      Message message, String uniqueKey, long deliverAtMs, List<Mutation> rows) {
-    HoldId id = Ids.ofDelayed(message.topic(), uniqueKey, deliverAtMs, 0);
-    Mutation hold =
-        new Mutation.Hold(id, message.queueId(), message, HoldKind.DELAY, deliverAtMs, Bytes.EMPTY);
-    int size = message.size();
-    return inlet.write(
-        WriteBatch.builder().add(hold).addAll(rows).build(),
-        size,
-        receipt -> {
-          if (receipt.applied()) {
-            counters.heldDelayed.increment();
-            counters.flow.sent(message.topic(), 1, size);
-            delivery.expect(id, deliverAtMs);
-          }
-          return receipt.applied();
-        });
   }
 
   /** A message to be held, and what is written with it. */

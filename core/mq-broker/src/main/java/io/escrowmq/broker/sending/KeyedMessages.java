@@ -1,9 +1,15 @@
 package io.escrowmq.broker.sending;
 
+import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.runtime.Background;
+import io.escrowmq.broker.runtime.Counters;
+import io.escrowmq.broker.runtime.Ids;
 import io.escrowmq.broker.runtime.Inlet;
 import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.protocol.SendServices.SentOnce;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HeldMessage;
@@ -12,6 +18,7 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.List;
@@ -29,21 +36,61 @@ import java.util.concurrent.CompletionStage;
  */
 public final class KeyedMessages {
 
+  private final MessageAdmission admission;
   private final Storage storage;
   private final Background background;
   private final Inlet inlet;
   private final DelayedMessages delayed;
+  private final Counters counters;
 
   public KeyedMessages(
-      Storage storage, Background background, Inlet inlet, DelayedMessages delayed) {
-    this.storage = storage;
+      MessageAdmission admission,
+      Background background,
+      Inlet inlet,
+      DelayedMessages delayed,
+      Counters counters) {
+    this.admission = admission;
+    this.storage = inlet.storage();
     this.background = background;
     this.inlet = inlet;
     this.delayed = delayed;
+    this.counters = counters;
+  }
+
+  /** Admits a message and stores it, unless a message with the same key is already stored. */
+  CompletionStage<SentOnce> send(SendRequest request, SendKey key) {
+    return admission.withTopic(
+        request, SendOrigin.KEYED, (valid, topic) -> place(valid, topic, key));
+  }
+
+  private CompletionStage<SentOnce> place(SendRequest request, TopicConfig topic, SendKey key) {
+    boolean later = new PropertyScan(request.propertiesText()).wantsDelay();
+    HoldId id = Ids.ofKey(key, later);
+    QueueId queue = admission.queueFor(request, topic);
+    AdmittedMessage admitted =
+        admission.admit(request, topic, queue, SendOrigin.KEYED, () -> Ids.uniqueKeyOf(id));
+    Message message = admitted.encode();
+    // A time that has passed meanwhile is no reason to look for the message under the other id.
+    CompletionStage<SentOnce> storing =
+        later
+            ? hold(id, message, Math.max(background.time().nowMs(), admitted.deliverAtMs()))
+            : append(id, message);
+    return storing.thenApply(sent -> counted(message, sent));
+  }
+
+  private SentOnce counted(Message message, SentOnce sent) {
+    if (sent instanceof SentOnce.Stored stored) {
+      if (stored.repeated()) {
+        counters.repeated.increment();
+      } else {
+        counters.sent(message.topic(), 1, message.size());
+      }
+    }
+    return sent;
   }
 
   /** Stores a message that is visible at once. */
-  CompletionStage<SentOnce> append(HoldId id, Message message) {
+  private CompletionStage<SentOnce> append(HoldId id, Message message) {
     Mutation hold =
         new Mutation.Hold(
             id, message.queueId(), message, HoldKind.DELAY, Mutation.Hold.NEVER, Bytes.EMPTY);
@@ -58,7 +105,7 @@ public final class KeyedMessages {
   }
 
   /** Stores a message that is visible from this time on. */
-  CompletionStage<SentOnce> hold(HoldId id, Message message, long deliverAtMs) {
+  private CompletionStage<SentOnce> hold(HoldId id, Message message, long deliverAtMs) {
     return delayed
         .holdOnce(id, message, deliverAtMs)
         .thenCompose(held ->

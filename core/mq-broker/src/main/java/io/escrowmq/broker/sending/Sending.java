@@ -1,11 +1,11 @@
 package io.escrowmq.broker.sending;
 
+import static io.escrowmq.broker.sending.SendOrigin.illegalBatch;
+
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.Encoder;
 import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.messages.RecallHandle;
-import io.escrowmq.broker.messages.StoredProperties;
 import io.escrowmq.broker.runtime.Counters;
 import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.runtime.Gate;
@@ -32,7 +32,6 @@ import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.JointTransactions;
 import java.util.List;
@@ -54,28 +53,15 @@ public final class Sending implements SendServices {
   private static final int NUMBER_OF_UNIQUE_KEYS = -1;
 
   private final Parts parts;
-  private final TimeSource time;
+  private final MessageAdmission admission;
   private final BrokerSettings settings;
-  private final SendChecks checks;
-  private final StoredProperties properties;
-  private final DeliveryTimes deliveryTimes;
   private final JointServices joint;
-  private final KeyedSending keyed;
 
-  public Sending(
-      Parts parts,
-      TimeSource time,
-      BrokerSettings settings,
-      DeliveryTimes deliveryTimes,
-      JointTransactions joint) {
+  public Sending(Parts parts, BrokerSettings settings, JointTransactions joint) {
     this.parts = parts;
-    this.time = time;
+    this.admission = parts.admission();
     this.settings = settings;
-    this.checks = new SendChecks(settings, parts.ids(), parts.topics());
-    this.properties = new StoredProperties(settings.cluster(), settings.region());
-    this.deliveryTimes = deliveryTimes;
-    this.joint = new JointSending(joint, parts, time, settings, deliveryTimes);
-    this.keyed = new KeyedSending(parts, time, checks, properties, deliveryTimes);
+    this.joint = new JointSending(joint, admission, parts.gate(), parts.counters());
   }
 
   /** Where messages can go. */
@@ -84,8 +70,9 @@ public final class Sending implements SendServices {
       Topics topics,
       GroupTable groups,
       Inlet inlet,
-      Encoder encoder,
+      MessageAdmission admission,
       Ids ids,
+      DelayedDelivery delivery,
       DelayedMessages delayed,
       KeyedMessages keyed,
       RepeatedSends repeats,
@@ -93,14 +80,7 @@ public final class Sending implements SendServices {
       Redelivery redelivery,
       Replies replies,
       StoredAuditLog audit,
-      Counters counters) {
-
-    /** Creates the topic that a message names, if the rules allow it. */
-    CompletionStage<TopicConfig> create(SendRequest message) {
-      return topics.createForSend(
-          message.topic(), message.defaultTopic(), message.defaultTopicQueues());
-    }
-  }
+      Counters counters) {}
 
   @Override
   public CompletionStage<SendReceipt> send(SendRequest request) {
@@ -137,26 +117,13 @@ public final class Sending implements SendServices {
    * @param record what is written with it if an operator sends it
    */
   private CompletionStage<SendReceipt> send(SendRequest request, Optional<Mutation> record) {
-    parts.gate().checkOpen();
-    TopicConfig topic = parts.topics().find(request.topic());
-    if (topic != null) {
-      return place(request, topic, record);
-    }
-    checks.checkSize(request);
-    SendRequest owned = Encoder.owned(request);
-    return parts
-        .gate()
-        .during(() ->
-            Failures.unwrapped(
-                parts.create(owned).thenCompose(made -> place(owned, made, record))));
+    return admission.withTopic(
+        request, SendOrigin.CLIENT, (valid, topic) -> place(valid, topic, record));
   }
 
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
-    return Failures.translateStage(() -> {
-      parts.gate().checkOpen();
-      return parts.gate().during(() -> Failures.unwrapped(keyed.send(request, key)));
-    });
+    return parts.gate().serve(() -> parts.keyed().send(request, key));
   }
 
   @Override
@@ -167,7 +134,7 @@ public final class Sending implements SendServices {
   private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
     return Failures.translateStage(() -> {
       parts.gate().checkOpen();
-      checks.checkSize(request);
+      admission.checkSize(request);
       PropertyScan scan = PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
       String key = scan.uniqueKey;
       if (key == null || key.isEmpty() || key.length() > LONGEST_UNIQUE_KEY) {
@@ -200,44 +167,38 @@ public final class Sending implements SendServices {
       }
       BatchSendRequest owned =
           new BatchSendRequest(envelope, request.entries().stream().map(Encoder::owned).toList());
-      return parts
-          .gate()
-          .during(() ->
-              Failures.unwrapped(
-                  parts.create(envelope).thenCompose(made -> placeBatch(owned, made))));
+      return admission.withNewTopic(envelope, made -> placeBatch(owned, made));
     });
   }
 
   @Override
   public CompletionStage<Void> sendBack(SendBackRequest request) {
-    return Failures.translateStage(() -> {
-      parts.gate().checkOpen();
-      return parts.gate().during(() -> parts.redelivery().sendBack(request));
-    });
+    return parts.gate().serve(() -> parts.redelivery().sendBack(request));
   }
 
   @Override
   public CompletionStage<SendReceipt> reply(SendRequest request) {
     return Failures.translateStage(() -> {
       parts.gate().checkOpen();
-      checks.checkSize(request);
+      admission.checkSize(request);
       return parts.replies().pass(request);
     });
   }
 
   @Override
   public CompletionStage<String> recall(String topic, String recallHandle) {
-    return Failures.translateStage(() -> {
-      parts.gate().checkOpen();
-      RecallHandle handle = RecallHandle.decode(recallHandle);
-      if (!handle.topic().equals(topic)) {
-        throw new BrokerException(
-            ErrorCode.ILLEGAL_OPERATION,
-            "the recall handle is for topic " + handle.topic() + ", not " + topic,
-            "Recall with the topic that the message was sent to.");
-      }
-      return parts.gate().during(() -> parts.delayed().recall(handle));
-    });
+    return parts
+        .gate()
+        .serve(() -> {
+          RecallHandle handle = RecallHandle.decode(recallHandle);
+          if (!handle.topic().equals(topic)) {
+            throw new BrokerException(
+                ErrorCode.ILLEGAL_OPERATION,
+                "the recall handle is for topic " + handle.topic() + ", not " + topic,
+                "Recall with the topic that the message was sent to.");
+          }
+          return parts.delayed().recall(handle);
+        });
   }
 
   @Override
@@ -253,30 +214,26 @@ public final class Sending implements SendServices {
   private CompletionStage<SendReceipt> place(
       SendRequest request, TopicConfig topic, Optional<Mutation> record) {
     boolean retry = TopicNames.isRetry(topic.name());
-    QueueId queue = checks.queueFor(request, topic);
-    checks.checkSize(request);
+    QueueId queue = admission.queueFor(request, topic);
     if (retry && request.reconsumeTimes() >= maxReconsumeTimes(request)) {
+      admission.checkSize(request);
       return parts.redelivery().deadLetter(request);
     }
-    PropertyScan scan = PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
-    checks.checkKind(topic, scan);
-    String key = scan.uniqueKey == null ? parts.ids().uniqueKey() : scan.uniqueKey;
-    String text = properties.of(request.propertiesText(), scan, key);
-    long deliverAtMs = scan.wantsDelay() ? deliveryTimes.of(scan, time.nowMs()) : DeliveryTimes.NOW;
-    int sizeBytes = request.body().remaining();
-    if (scan.wantsTransaction() && !retry && !TopicNames.isDeadLetter(topic.name())) {
+    AdmittedMessage admitted = admission.admit(request, topic, queue, SendOrigin.CLIENT);
+    if (admitted.scan().wantsTransaction() && !retry && !TopicNames.isDeadLetter(topic.name())) {
+      int sizeBytes = request.body().remaining();
       return parts
           .transactions()
-          .prepare(new Transactions.Half(request, queue, scan, text, key, deliverAtMs))
+          .prepare(admitted)
           .thenApply(receipt -> {
-            parts.counters().flow.sent(queue.topic(), 1, sizeBytes);
+            parts.counters().sent(queue.topic(), 1, sizeBytes);
             return receipt;
           });
     }
-    Message message = parts.encoder().plain(request, queue, text);
-    return deliverAtMs == DeliveryTimes.NOW
-        ? append(queue, message, key, record)
-        : hold(queue, message, key, deliverAtMs, record);
+    Message message = admitted.encode();
+    return admitted.isDelayed()
+        ? hold(queue, message, admitted.uniqueKey(), admitted.deliverAtMs(), record)
+        : append(queue, message, admitted.uniqueKey(), record);
   }
 
   private CompletionStage<SendReceipt> append(
@@ -308,7 +265,7 @@ public final class Sending implements SendServices {
             .delayed()
             .hold(queue, message, key, deliverAtMs, record)
             .thenApply(id -> {
-              parts.counters().flow.sent(queue.topic(), 1, size);
+              parts.counters().sent(queue.topic(), 1, size);
               // No address yet: a number that no message has, so that ids stay distinct.
               return new SendReceipt(
                   queue.queue(),
@@ -321,28 +278,22 @@ public final class Sending implements SendServices {
 
   private CompletionStage<SendReceipt> placeBatch(BatchSendRequest request, TopicConfig topic) {
     SendRequest envelope = request.envelope();
-    QueueId queue = checks.queueFor(envelope, topic);
+    QueueId queue = admission.queueFor(envelope, topic);
     WriteBatch.Builder batch = WriteBatch.builder();
     long bytes = 0;
     String firstKey = "";
     for (BatchSendRequest.Entry entry : request.entries()) {
-      checks.checkSize(envelope.systemFlag(), entry.body().remaining(), entry.propertiesText());
-      PropertyScan scan = PropertyScan.sentBy(envelope.producerGroup(), entry.propertiesText());
-      checks.checkKind(topic, scan);
-      if (scan.wantsTransaction() || isDelayed(scan)) {
-        throw illegalBatch("a message of a batch can be neither delayed nor transactional");
-      }
-      String key = scan.uniqueKey == null ? parts.ids().uniqueKey() : scan.uniqueKey;
-      firstKey = firstKey.isEmpty() ? key : firstKey;
-      String text = properties.of(entry.propertiesText(), scan, key);
-      Message message =
-          parts
-              .encoder()
-              .builder(envelope, queue)
-              .flag(entry.flag())
-              .body(entry.body())
-              .propertiesText(text)
+      SendRequest single =
+          envelope.toBuilder()
+              .flags(entry.flag(), envelope.systemFlag())
+              .contents(entry.propertiesText(), entry.body())
               .build();
+      AdmittedMessage admitted = admission.admit(single, topic, queue, SendOrigin.BATCH);
+      if (admitted.isDelayed()) {
+        throw SendOrigin.BATCH.unsupportedKind();
+      }
+      firstKey = firstKey.isEmpty() ? admitted.uniqueKey() : firstKey;
+      Message message = admitted.encode();
       bytes += message.size();
       batch.add(new Mutation.Append(queue, message));
     }
@@ -369,9 +320,7 @@ public final class Sending implements SendServices {
 
   private void checkBatch(BatchSendRequest request) {
     String topic = request.envelope().topic();
-    if (TopicNames.isRetry(topic) || TopicNames.isDeadLetter(topic)) {
-      throw illegalBatch("a batch cannot go to the retry or dead-letter topic " + topic);
-    }
+    SendOrigin.BATCH.checkTopic(topic);
     if (parts.topics().isOfSagas(topic)) {
       throw illegalBatch("a batch cannot go to the topic " + topic);
     }
@@ -398,17 +347,8 @@ public final class Sending implements SendServices {
     }
   }
 
-  private boolean isDelayed(PropertyScan scan) {
-    return scan.wantsDelay() && deliveryTimes.of(scan, time.nowMs()) != DeliveryTimes.NOW;
-  }
-
   private int maxReconsumeTimes(SendRequest request) {
     String group = TopicNames.groupOf(request.topic());
     return request.maxReconsumeTimes().orElseGet(() -> parts.groups().maxRetries(group));
-  }
-
-  private static BrokerException illegalBatch(String what) {
-    return new BrokerException(
-        ErrorCode.MESSAGE_ILLEGAL, what, "Split the batch, or send its messages one by one.");
   }
 }

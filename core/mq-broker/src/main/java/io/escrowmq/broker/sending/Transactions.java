@@ -1,7 +1,5 @@
 package io.escrowmq.broker.sending;
 
-import io.escrowmq.broker.messages.DeliveryTimes;
-import io.escrowmq.broker.messages.Encoder;
 import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.runtime.AcknowledgeTimes;
 import io.escrowmq.broker.runtime.Failures;
@@ -35,40 +33,22 @@ public final class Transactions implements TransactionServices {
 
   private final TransactionCoordinator coordinator;
   private final Gate gate;
-  private final Encoder encoder;
   private final ExternalChecks checks;
   private final AcknowledgeTimes times;
 
   public Transactions(
       TransactionCoordinator coordinator,
       Gate gate,
-      Encoder encoder,
       ExternalChecks checks,
       AcknowledgeTimes times) {
     this.times = times;
     this.checks = checks;
     this.coordinator = coordinator;
     this.gate = gate;
-    this.encoder = encoder;
   }
 
-  /**
-   * A checked half message.
-   *
-   * @param text its properties with what the server adds
-   * @param key its unique key, made up if it had none
-   * @param deliverAtMs earliest delivery, or {@link DeliveryTimes#NOW}
-   */
-  public record Half(
-      SendRequest request,
-      QueueId queue,
-      PropertyScan scan,
-      String text,
-      String key,
-      long deliverAtMs) {}
-
   /** Holds the message until its transaction is decided. */
-  public CompletionStage<SendReceipt> prepare(Half half) {
+  public CompletionStage<SendReceipt> prepare(AdmittedMessage half) {
     SendRequest request = half.request();
     if (request.producerGroup().isEmpty()) {
       throw new BrokerException(
@@ -79,7 +59,7 @@ public final class Transactions implements TransactionServices {
     TopicNames.checkGroup(request.producerGroup());
     String text = committedText(half);
     long bytes = request.body().remaining() + (long) text.length();
-    MessageDraft committed = committed(encoder, request, half.queue(), text);
+    MessageDraft committed = committed(half, text);
     HalfMessage held =
         new HalfMessage(
             request.producerGroup(),
@@ -120,10 +100,7 @@ public final class Transactions implements TransactionServices {
   }
 
   private CompletionStage<Ended> end(EndRequest request, Optional<Approval> approval) {
-    return Failures.translateStage(() -> {
-      gate.checkOpen();
-      return gate.during(() -> Failures.unwrapped(coordinator.end(request, approval)));
-    });
+    return gate.serve(() -> coordinator.end(request, approval));
   }
 
   @Override
@@ -138,8 +115,7 @@ public final class Transactions implements TransactionServices {
 
   @Override
   public CompletionStage<Boolean> resumeChecks(String topic, long position, String operator) {
-    return Failures.translateStage(() -> {
-      gate.checkOpen();
+    return gate.serve(() -> {
       Optional<Handle> handle =
           position < 0
               ? Optional.empty()
@@ -149,35 +125,35 @@ public final class Transactions implements TransactionServices {
                   .flatMap(held -> Handle.of(held.entry().id()));
       return handle.isEmpty()
           ? CompletableFuture.completedStage(false)
-          : gate.during(() ->
-              Failures.unwrapped(
-                  coordinator.rearm(
-                      handle.get(), DecisionMaker.operator(operator, "checks resumed by a tool"))));
+          : coordinator.rearm(
+              handle.get(), DecisionMaker.operator(operator, "checks resumed by a tool"));
     });
   }
 
-  private static SendReceipt receipt(Half half, HalfOutcome outcome) {
+  private static SendReceipt receipt(AdmittedMessage half, HalfOutcome outcome) {
     return switch (outcome) {
       case HalfOutcome.Prepared it -> receipt(half, it.handle(), it.queue());
       case HalfOutcome.AlreadyPrepared it -> receipt(half, it.handle(), it.queue());
       case HalfOutcome.AlreadyCommitted _ ->
           throw new BrokerException(
               ErrorCode.TRANSACTION_DUPLICATE,
-              "message " + half.key() + " was committed already",
+              "message " + half.uniqueKey() + " was committed already",
               "Do not send it again; a new message needs a new unique key.");
     };
   }
 
-  private static SendReceipt receipt(Half half, Handle handle, QueueId queue) {
+  private static SendReceipt receipt(AdmittedMessage half, Handle handle, QueueId queue) {
     return new SendReceipt(
-        queue.queue(), handle.b(), List.of(handle.a()), half.key(), Optional.empty());
+        queue.queue(), handle.b(), List.of(handle.a()), half.uniqueKey(), Optional.empty());
   }
 
   /** The message as consumers see it once committed (source: Apache RocketMQ 4.x/5.x). */
-  static MessageDraft committed(Encoder encoder, SendRequest request, QueueId queue, String text) {
+  static MessageDraft committed(AdmittedMessage admitted, String text) {
+    SendRequest request = admitted.request();
     int flags = request.systemFlag() & ~MessageFormat.FLAG_TRANSACTION_MASK;
-    return encoder
-        .builder(request, queue)
+    return admitted
+        .encoder()
+        .builder(request, admitted.queue())
         .systemFlag(flags | MessageFormat.FLAG_TRANSACTION_COMMIT)
         .flag(request.flag())
         .body(request.body())
@@ -185,9 +161,9 @@ public final class Transactions implements TransactionServices {
         .draft();
   }
 
-  private static String committedText(Half half) {
+  private static String committedText(AdmittedMessage half) {
     // Who sends it on with all its properties would begin another transaction.
-    String text = MessageProperties.remove(half.text(), MessageProperties.TRANSACTION);
+    String text = MessageProperties.remove(half.propertiesText(), MessageProperties.TRANSACTION);
     text = MessageProperties.set(text, MessageProperties.REAL_TOPIC, half.queue().topic());
     text =
         MessageProperties.set(

@@ -2,7 +2,6 @@ package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.runtime.LargeChange;
-import io.escrowmq.broker.sending.SendChecks;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -133,9 +132,9 @@ final class Applications {
             "Use a topic of your own.");
       }
     }
-    SendChecks checks = new SendChecks(world.settings(), world.ids(), world.topics());
-    plan.outputs()
-        .forEach(topic -> Results.checkKind(checks, world.topics().requireOpenForSend(topic)));
+    for (String topic : plan.outputs()) {
+      world.admission().checkTakesPlainMessages(world.topics().requireOpenForSend(topic));
+    }
     world.side().checks().ensure(row.name());
     for (String topic : plan.outputs()) {
       if (world.topics().find(topic) == null) {

@@ -2,55 +2,61 @@ package io.escrowmq.broker.streams;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
-import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.CommitRules;
 import io.escrowmq.stream.coordinator.StateSize;
 import io.escrowmq.stream.coordinator.StreamRefusal;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.tx.DecisionLoop;
+import io.escrowmq.tx.DecisionLoop.Step;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Turns a commit into one batch. Thread-safe; blocks. */
 record Commits(StreamEngine.World world) {
   /** The second look finds what came between the first one and the write. */
   private static final int TRIES = 3;
 
+  private static final Step<Commit.Verdict> RETRY =
+      new Step.Again<>(TRIES, () -> Commit.Verdict.FENCED);
+
   private static final int LOOKED_UP_AT_ONCE = 64;
 
   Commit.Verdict apply(KnownApplication application, Commit commit, InetSocketAddress from) {
     CommitRules.check(commit, application.row(), world.mostChanges());
     List<TaskName> names = commit.tasks().stream().map(it -> it.row().name()).toList();
-    for (int attempt = 0; attempt < TRIES; attempt++) {
-      StreamTables.TaskRows stored = world.tables().tasks(application.name(), names);
-      Commit.Verdict verdict = CommitRules.judge(commit, stored.rows());
-      if (verdict != Commit.Verdict.APPLIED) {
-        stored.rows().values().forEach(application::stored);
-        return verdict;
-      }
-      if (!reportsTruly(application, commit)) {
-        // Unless a twin of this request was applied meanwhile.
-        if (stored.equals(world.tables().tasks(application.name(), names))) {
-          application.distrusted = true;
-          throw new StreamRefusal(
-              "a commit says that a row of state was other than it is",
-              "Start the instance again. If somebody has changed the store by hand, reset the application.");
-        }
-      } else if (write(application, commit, stored, from)) {
-        return verdict;
-      }
-    }
-    return Commit.Verdict.FENCED;
+    Supplier<StreamTables.TaskRows> read = () -> world.tables().tasks(application.name(), names);
+    return DecisionLoop.runBlocking(
+        world.inlet()::writeAndWait,
+        read,
+        (stored, _) -> {
+          Commit.Verdict verdict = CommitRules.judge(commit, stored.rows());
+          if (verdict != Commit.Verdict.APPLIED) {
+            stored.rows().values().forEach(application::stored);
+            return new Step.Answer<>(verdict);
+          }
+          if (reportsTruly(application, commit)) {
+            return write(application, commit, stored, from);
+          }
+          // Unless a twin of this request was applied meanwhile.
+          if (stored.equals(read.get())) {
+            application.distrusted = true;
+            throw new StreamRefusal(
+                "a commit says that a row of state was other than it is",
+                "Start the instance again. If somebody has changed the store by hand, reset the application.");
+          }
+          return RETRY;
+        });
   }
 
   /** Limits rest on what commits say of the rows that they replace: one of them is looked up. */
@@ -78,7 +84,7 @@ record Commits(StreamEngine.World world) {
     return true;
   }
 
-  private boolean write(
+  private Step<Commit.Verdict> write(
       KnownApplication application,
       Commit commit,
       StreamTables.TaskRows stored,
@@ -87,7 +93,6 @@ record Commits(StreamEngine.World world) {
     List<TaskRow> rows = new ArrayList<>();
     byte[] prefix = StreamTables.prefix(application.name()).toArray();
     StateSize growth = StateSize.NONE;
-    long bytes = 0;
     for (Commit.Task task : commit.tasks()) {
       StateSize its = task.growth();
       growth = growth.plus(its);
@@ -97,7 +102,6 @@ record Commits(StreamEngine.World world) {
       batch.addAll(stored.replacing(application.name(), rows.getLast()));
       for (Commit.Change change : task.changes()) {
         Bytes key = StreamTables.stateKey(prefix, change.key());
-        bytes += key.size() + change.value().length;
         batch.add(
             change.deletes()
                 ? new Mutation.Delete(StreamTables.STATE, key)
@@ -112,14 +116,17 @@ record Commits(StreamEngine.World world) {
         .forEach(letter -> batch.add(Letters.append(world, application.row(), letter, from)));
     WriteBatch whole =
         new WriteBatch(batch, Optional.empty(), false, batch.size() > WriteBatch.MAX_MUTATIONS);
-    if (!Failures.await(
-        world.inlet().write(whole, bytes + results.bytes(), WriteReceipt::applied))) {
-      return false;
-    }
-    results.count();
-    world.side().counters().deadLettered.add(commit.letters().size());
-    rows.forEach(row -> committed(application, row));
-    return true;
+    return new Step.Write<>(
+        whole,
+        receipt -> {
+          if (!receipt.applied()) {
+            return RETRY;
+          }
+          results.count();
+          world.side().counters().deadLettered.add(commit.letters().size());
+          rows.forEach(row -> committed(application, row));
+          return new Step.Answer<>(Commit.Verdict.APPLIED);
+        });
   }
 
   private void committed(KnownApplication application, TaskRow row) {

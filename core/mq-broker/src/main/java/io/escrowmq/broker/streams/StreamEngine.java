@@ -7,6 +7,7 @@ import io.escrowmq.broker.runtime.ClockWatch;
 import io.escrowmq.broker.runtime.Failures;
 import io.escrowmq.broker.runtime.Ids;
 import io.escrowmq.broker.runtime.Inlet;
+import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.Topics;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -32,6 +33,8 @@ import io.escrowmq.stream.coordinator.StreamRefusal;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.tx.DecisionLoop;
+import io.escrowmq.tx.DecisionLoop.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,7 @@ public final class StreamEngine implements StreamServices {
   public record World(
       ReadSide side,
       Inlet inlet,
+      MessageAdmission admission,
       GroupServices groups,
       Encoder encoder,
       Ids ids,
@@ -257,26 +261,42 @@ public final class StreamEngine implements StreamServices {
   /** Gives each task a new epoch that the member does not have exactly as it is stored. */
   private List<TaskRow> own(
       KnownApplication application, List<TaskName> names, Set<Take.Held> held) {
-    for (int attempt = 0; attempt < TRIES; attempt++) {
-      StreamTables.TaskRows stored = world.tables().tasks(application.name(), names);
-      List<TaskRow> rows = new ArrayList<>();
-      List<Mutation> changes = new ArrayList<>();
-      for (TaskName name : names) {
-        TaskRow row =
-            Optional.ofNullable(stored.rows().get(name)).orElseGet(() -> first(application, name));
-        if (!held.contains(Take.Held.of(row))) {
-          row = row.takenOver();
-          changes.addAll(stored.replacing(application.name(), row));
-        }
-        rows.add(row);
+    return DecisionLoop.runBlocking(
+        batch -> Failures.await(world.side().storage().write(batch)),
+        () -> world.tables().tasks(application.name(), names),
+        (stored, _) -> takeOver(application, names, held, stored));
+  }
+
+  private Step<List<TaskRow>> takeOver(
+      KnownApplication application,
+      List<TaskName> names,
+      Set<Take.Held> held,
+      StreamTables.TaskRows stored) {
+    List<TaskRow> rows = new ArrayList<>();
+    List<Mutation> changes = new ArrayList<>();
+    for (TaskName name : names) {
+      TaskRow row =
+          Optional.ofNullable(stored.rows().get(name)).orElseGet(() -> first(application, name));
+      if (!held.contains(Take.Held.of(row))) {
+        row = row.takenOver();
+        changes.addAll(stored.replacing(application.name(), row));
       }
-      if (changes.isEmpty()
-          || Failures.await(world.side().storage().write(new WriteBatch(changes, Optional.empty())))
-              .applied()) {
-        rows.forEach(application::stored);
-        return rows;
-      }
+      rows.add(row);
     }
+    Supplier<Step<List<TaskRow>>> owned =
+        () -> {
+          rows.forEach(application::stored);
+          return new Step.Answer<>(rows);
+        };
+    return changes.isEmpty()
+        ? owned.get()
+        : new Step.Write<>(
+            new WriteBatch(changes, Optional.empty()),
+            receipt ->
+                receipt.applied() ? owned.get() : new Step.Again<>(TRIES, StreamEngine::busy));
+  }
+
+  private static List<TaskRow> busy() {
     throw new BrokerException(
         ErrorCode.OVERLOADED, "the former owner of a task still commits", "Ask again.");
   }

@@ -72,17 +72,9 @@ record StreamTables(Storage storage) {
 
   /** Deletes all that an application has in a table, a page at a time. */
   void empty(String table, String application) {
-    Optional<Bytes> after = Optional.empty();
-    while (true) {
-      List<TableRow> page = storage.tables().scan(table, prefix(application), after, 512);
-      if (page.isEmpty()) {
-        return;
-      }
-      LargeChange.write(
-          storage,
-          page.stream().<Mutation>map(row -> new Mutation.Delete(table, row.key())).toList());
-      after = Optional.of(page.getLast().key());
-    }
+    TableScan.pages(storage.tables(), table, prefix(application), Optional.empty(), 512)
+        .map(page -> page.stream().<Mutation>map(row -> new Mutation.Delete(table, row.key())))
+        .forEach(deletes -> LargeChange.write(storage, deletes.toList()));
   }
 
   static Bytes prefix(String application) {

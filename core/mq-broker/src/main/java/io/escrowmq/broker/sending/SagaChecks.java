@@ -1,4 +1,4 @@
-package io.escrowmq.broker.sagas;
+package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.topics.Topics;
 import io.escrowmq.saga.coordinator.Event;

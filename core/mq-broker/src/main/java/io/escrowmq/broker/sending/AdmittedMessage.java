@@ -1,0 +1,66 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.messages.DeliveryTimes;
+import io.escrowmq.broker.messages.Encoder;
+import io.escrowmq.broker.messages.PropertyScan;
+import io.escrowmq.broker.runtime.Counters;
+import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+
+/**
+ * A message that has passed {@link MessageAdmission}. The request's body is valid only during the
+ * send call, so the message must be encoded before that call returns.
+ *
+ * @param scan the properties that the broker interprets
+ * @param uniqueKey the sender's unique key, or a generated one
+ * @param propertiesText the properties to store, including those that the broker adds
+ * @param deliverAtMs the delivery time, or {@link DeliveryTimes#NOW}
+ */
+public record AdmittedMessage(
+    SendRequest request,
+    QueueId queue,
+    PropertyScan scan,
+    String uniqueKey,
+    String propertiesText,
+    long deliverAtMs,
+    Encoder encoder) {
+
+  public boolean isDelayed() {
+    return deliverAtMs != DeliveryTimes.NOW;
+  }
+
+  /** Encodes the message as a non-transactional message. Each call copies the body. */
+  public Message encode() {
+    return encoder.plain(request, queue, propertiesText);
+  }
+
+  /** Encodes the message and returns the append, or the hold if the message is delayed. */
+  public MessageWrite toWrite() {
+    Message message = encode();
+    if (!isDelayed()) {
+      return new MessageWrite(message, new Mutation.Append(queue, message));
+    }
+    HoldId id = Ids.ofDelayed(queue.topic(), uniqueKey, deliverAtMs, 0);
+    return new MessageWrite(
+        message, new Mutation.Hold(id, queue, message, HoldKind.DELAY, deliverAtMs, Bytes.EMPTY));
+  }
+
+  /** An encoded message and the mutation that stores it. The caller adds its rows to the batch. */
+  public record MessageWrite(Message message, Mutation mutation) {
+
+    /** Counts the message and schedules its delivery. Call this after the batch was applied. */
+    public void onStored(Counters counters, DelayedDelivery delivery) {
+      counters.sent(message.topic(), 1, message.size());
+      if (mutation instanceof Mutation.Hold hold) {
+        counters.heldDelayed.increment();
+        delivery.expect(hold.id(), hold.wakeAtMs());
+      }
+    }
+  }
+}

@@ -1,0 +1,229 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.messages.DeliveryTimes;
+import io.escrowmq.broker.messages.Encoder;
+import io.escrowmq.broker.messages.PropertyScan;
+import io.escrowmq.broker.messages.StoredProperties;
+import io.escrowmq.broker.runtime.Failures;
+import io.escrowmq.broker.runtime.Gate;
+import io.escrowmq.broker.runtime.Ids;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.topics.Topics;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The single entry point for new messages. For every {@link SendOrigin}, this class finds or
+ * creates the topic, validates the message, and adds the broker's properties. A rule for new
+ * messages belongs here. Thread-safe; only {@link #awaitTopic} blocks.
+ */
+public final class MessageAdmission {
+
+  private static final PropertyScan PLAIN = new PropertyScan("");
+
+  private final BrokerSettings settings;
+  private final Gate gate;
+  private final Topics topics;
+  private final Ids ids;
+  private final Encoder encoder;
+  private final TimeSource time;
+  private final StoredProperties properties;
+  private final DeliveryTimes deliveryTimes;
+
+  public MessageAdmission(
+      BrokerSettings settings,
+      Gate gate,
+      Topics topics,
+      Ids ids,
+      Encoder encoder,
+      TimeSource time) {
+    this.settings = settings;
+    this.gate = gate;
+    this.topics = topics;
+    this.ids = ids;
+    this.encoder = encoder;
+    this.time = time;
+    this.properties = new StoredProperties(settings.cluster(), settings.region());
+    this.deliveryTimes = DeliveryTimes.by(settings);
+  }
+
+  /**
+   * Calls {@code then} with the request's topic. If the topic exists, the call runs on the current
+   * thread. Otherwise the topic is created first, and {@code then} receives a copy of the request.
+   */
+  public <T> CompletionStage<T> withTopic(
+      SendRequest request,
+      SendOrigin origin,
+      BiFunction<SendRequest, TopicConfig, CompletionStage<T>> then) {
+    gate.checkOpen();
+    TopicConfig topic = topics.find(request.topic());
+    if (topic != null) {
+      return then.apply(request, topic);
+    }
+    PropertyScan _ = checkRequest(request, origin);
+    SendRequest owned = Encoder.owned(request);
+    return withNewTopic(owned, made -> then.apply(owned, made));
+  }
+
+  /** Creates the request's topic if auto-creation allows it, and then calls {@code then}. */
+  <T> CompletionStage<T> withNewTopic(
+      SendRequest request, Function<TopicConfig, CompletionStage<T>> then) {
+    return gate.during(() -> Failures.unwrapped(create(request).thenCompose(then)));
+  }
+
+  /** Returns the request's topic. Blocks if the topic has to be created. */
+  public TopicConfig awaitTopic(SendRequest request, SendOrigin origin) {
+    TopicConfig topic = topics.find(request.topic());
+    if (topic != null) {
+      return topic;
+    }
+    if (origin == SendOrigin.SAGA) {
+      return Failures.await(topics.ensure(request.topic()));
+    }
+    PropertyScan _ = checkRequest(request, origin);
+    return Failures.await(create(request));
+  }
+
+  private CompletionStage<TopicConfig> create(SendRequest request) {
+    return topics.createForSend(
+        request.topic(), request.defaultTopic(), request.defaultTopicQueues());
+  }
+
+  /**
+   * The queue that the message goes to, if the topic takes it. Where that is left to the broker,
+   * messages with one sharding key go to one queue: the one that official producers choose, to whom
+   * the key is a text too.
+   */
+  public QueueId queueFor(SendRequest request, TopicConfig topic) {
+    Topics.requireWritable(topic);
+    int queue = request.queue();
+    if (queue < 0) {
+      return new QueueId(
+          topic.name(),
+          MessageProperties.find(request.propertiesText(), PropertyNames.ORDERING_KEY)
+              .map(key -> queueOfKey(key, topic))
+              .orElseGet(() -> ids.turn(topic.writeQueues())));
+    }
+    int most = Math.max(topic.readQueues(), topic.writeQueues());
+    if (queue >= most) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "topic " + topic.name() + " has no queue " + queue + ", only 0 to " + (most - 1),
+          "Fetch the route of the topic again.");
+    }
+    return new QueueId(topic.name(), queue);
+  }
+
+  /** Returns the number of the queue for an ordering key. */
+  public static int queueOfKey(String orderingKey, TopicConfig topic) {
+    return Math.abs(orderingKey.hashCode() % Math.max(1, topic.writeQueues()));
+  }
+
+  /** Admits a message to the queue that {@link #queueFor} chooses. */
+  public AdmittedMessage admit(SendRequest request, TopicConfig topic, SendOrigin origin) {
+    return admit(request, topic, queueFor(request, topic), origin);
+  }
+
+  /** Admits a message to a queue that the caller has chosen. */
+  public AdmittedMessage admit(
+      SendRequest request, TopicConfig topic, QueueId queue, SendOrigin origin) {
+    return admit(request, topic, queue, origin, ids::uniqueKey);
+  }
+
+  /**
+   * Applies every rule to a message.
+   *
+   * @param newUniqueKey generates the unique key of a message that has none
+   * @throws BrokerException if the message violates a rule
+   */
+  AdmittedMessage admit(
+      SendRequest request,
+      TopicConfig topic,
+      QueueId queue,
+      SendOrigin origin,
+      Supplier<String> newUniqueKey) {
+    PropertyScan scan;
+    long deliverAtMs = DeliveryTimes.NOW;
+    if (origin == SendOrigin.SAGA) {
+      scan = origin.scan(request);
+    } else {
+      scan = checkRequest(request, origin);
+      Topics.requireWritable(topic);
+      if (topics.isOfSagas(topic.name())) {
+        SagaChecks.targets(request, topics).forEach(this::checkTakesPlainMessages);
+      }
+      checkKind(topic, scan, origin);
+      if (scan.wantsDelay()) {
+        deliverAtMs = deliveryTimes.of(scan, time.nowMs());
+      }
+    }
+    String key = scan.uniqueKey == null ? newUniqueKey.get() : scan.uniqueKey;
+    String text = properties.of(request.propertiesText(), scan, key);
+    return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, encoder);
+  }
+
+  /** Applies the rules that need no topic, so that a request that violates them creates none. */
+  private PropertyScan checkRequest(SendRequest request, SendOrigin origin) {
+    origin.checkTopic(request.topic());
+    checkSize(request);
+    PropertyScan scan = origin.scan(request);
+    if (scan.wantsTransaction() && origin != SendOrigin.CLIENT) {
+      throw origin.unsupportedKind();
+    }
+    return scan;
+  }
+
+  /** Refuses a topic whose message type excludes plain messages, if types are enforced. */
+  public void checkTakesPlainMessages(TopicConfig topic) {
+    checkKind(topic, PLAIN, SendOrigin.CLIENT);
+  }
+
+  /** Refuses a message of another kind than the topic takes, where that is wanted. */
+  private void checkKind(TopicConfig topic, PropertyScan scan, SendOrigin origin) {
+    if (!settings.topics().checkMessageType()
+        || (origin == SendOrigin.TRANSACTION && TopicAttributes.takesTransactions(topic))) {
+      return;
+    }
+    // A stream's output counts as plain, because the library sets its ordering key.
+    TopicAttributes.checkKind(topic, origin == SendOrigin.STREAM ? PLAIN : scan);
+  }
+
+  /** Refuses what is larger than the limits, before anything is allocated for it. */
+  void checkSize(SendRequest request) {
+    int maxMessageBytes = settings.limits().maxMessageBytes();
+    int bodyBytes = request.body().remaining();
+    String propertiesText = request.propertiesText();
+    // The limit is for what the application sends. Compression makes random bytes a little longer:
+    // by 1/255 and some bytes at worst (LZ4; zlib and Zstandard need less).
+    boolean compressed = (request.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0;
+    int overhead = compressed ? maxMessageBytes / 255 + 64 : 0;
+    if (bodyBytes > maxMessageBytes + overhead) {
+      throw new BrokerException(
+          ErrorCode.MESSAGE_ILLEGAL,
+          "the body has " + bodyBytes + " bytes, the limit is " + maxMessageBytes,
+          "Split it, or keep the payload elsewhere and send a reference.");
+    }
+    if (propertiesText.length() > MessageFormat.MAX_PROPERTIES_BYTES) {
+      throw new BrokerException(
+          ErrorCode.MESSAGE_ILLEGAL,
+          "the properties have "
+              + propertiesText.length()
+              + " characters, the limit is "
+              + MessageFormat.MAX_PROPERTIES_BYTES
+              + " bytes",
+          "Move the data into the body.");
+    }
+  }
+}

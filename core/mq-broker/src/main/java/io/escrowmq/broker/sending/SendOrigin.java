@@ -1,0 +1,96 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.messages.PropertyScan;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.MessageProperties;
+
+/**
+ * The path by which a message reaches the broker. {@link MessageAdmission} applies the same rules
+ * to every origin, except for the differences that are declared here.
+ */
+public enum SendOrigin {
+  /** A single send of a producer. Only this origin can send half messages and retries. */
+  CLIENT,
+  /** One message of a producer's batch. */
+  BATCH,
+  /** A send with an idempotency key. */
+  KEYED,
+  /** One message of a multi-message transaction. */
+  TRANSACTION,
+  /** An MQTT or CoAP publish. */
+  DEVICE,
+  /** A row of an application's intake table. */
+  INTAKE,
+  /** An output record of a stream application. */
+  STREAM,
+  /**
+   * A message of the saga engine. The message is never refused, because a running saga must not
+   * stall. Its topic was checked when the saga started.
+   */
+  SAGA;
+
+  /** Refuses a retry or dead-letter topic, unless this origin may send to such topics. */
+  void checkTopic(String topic) {
+    if (this == CLIENT || !MessageOrigin.holdsFailed(topic)) {
+      return;
+    }
+    throw switch (this) {
+      case BATCH -> illegalBatch("a batch cannot go to the retry or dead-letter topic " + topic);
+      case KEYED -> unfit("a message for the retry or dead-letter topic " + topic);
+      case TRANSACTION ->
+          new BrokerException(
+              ErrorCode.INVALID_PARAMETER,
+              "a transaction cannot add to the retry or dead-letter topic " + topic,
+              "Send to the topic itself.");
+      case CLIENT, DEVICE, INTAKE, STREAM, SAGA ->
+          illegal("the topic " + topic + " belongs to a group", "Name a topic of your own.");
+    };
+  }
+
+  /**
+   * Scans a request's properties. A committed half message that a consumer forwards with all its
+   * properties counts as a plain message, except in a transaction or an intake table.
+   */
+  PropertyScan scan(SendRequest request) {
+    return this == TRANSACTION || this == INTAKE
+        ? new PropertyScan(request.propertiesText())
+        : PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
+  }
+
+  /** Returns the error for a half message, or for a delay that this origin does not support. */
+  public BrokerException unsupportedKind() {
+    return switch (this) {
+      case BATCH -> illegalBatch("a message of a batch can be neither delayed nor transactional");
+      case KEYED -> unfit("a half message");
+      case TRANSACTION ->
+          new BrokerException(
+              ErrorCode.INVALID_PARAMETER,
+              "a message with TRAN_MSG=true is a transaction of its own",
+              "Add it without that property.");
+      case DEVICE ->
+          illegal(
+              "a message of a device can be neither in a transaction, nor retained and delayed",
+              "Send it at its time, or without retaining it.");
+      case CLIENT, INTAKE, STREAM, SAGA ->
+          illegal(
+              "a message that was enqueued in a transaction cannot be a half message",
+              "Leave the property " + MessageProperties.TRANSACTION + " out.");
+    };
+  }
+
+  static BrokerException illegalBatch(String what) {
+    return illegal(what, "Split the batch, or send its messages one by one.");
+  }
+
+  private static BrokerException unfit(String what) {
+    return new BrokerException(
+        ErrorCode.INVALID_PARAMETER, what + " cannot have a key", "Send it without one.");
+  }
+
+  private static BrokerException illegal(String what, String remedy) {
+    return new BrokerException(ErrorCode.MESSAGE_ILLEGAL, what, remedy);
+  }
+}

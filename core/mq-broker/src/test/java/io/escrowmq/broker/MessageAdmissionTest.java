@@ -1,0 +1,369 @@
+package io.escrowmq.broker;
+
+import static io.escrowmq.broker.BrokerFixture.get;
+import static io.escrowmq.broker.sending.SendOrigin.CLIENT;
+import static io.escrowmq.broker.sending.SendOrigin.DEVICE;
+import static io.escrowmq.broker.sending.SendOrigin.KEYED;
+import static io.escrowmq.broker.sending.SendOrigin.SAGA;
+import static io.escrowmq.broker.sending.SendOrigin.STREAM;
+import static io.escrowmq.broker.sending.SendOrigin.TRANSACTION;
+import static io.escrowmq.spi.protocol.ErrorCode.ILLEGAL_OPERATION;
+import static io.escrowmq.spi.protocol.ErrorCode.INVALID_PARAMETER;
+import static io.escrowmq.spi.protocol.ErrorCode.MESSAGE_ILLEGAL;
+import static io.escrowmq.spi.protocol.ErrorCode.NO_PERMISSION;
+import static io.escrowmq.spi.protocol.messages.PropertyNames.ORDERING_KEY;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.intake.IntakeTopics;
+import io.escrowmq.broker.sending.SendOrigin;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.BatchSendRequest;
+import io.escrowmq.spi.protocol.DeviceSend;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices.SendKey;
+import io.escrowmq.spi.protocol.StreamServices;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.IntakeFigures;
+import io.escrowmq.spi.storage.IntakeRow;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.MovedRows;
+import io.escrowmq.spi.storage.StoreIntake;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.Plan;
+import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs every admission rule on every origin of a message, through the broker's services. */
+final class MessageAdmissionTest {
+  private static final String TOPIC = "orders";
+  private static final int MAX_BYTES = BrokerSettings.Limits.DEFAULT.maxMessageBytes();
+  private static final int READ_WRITE = TopicConfig.READ | TopicConfig.WRITE;
+
+  private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
+  private BrokerFixture fixture = BrokerFixture.withDefaults();
+
+  @AfterEach
+  void close() {
+    testEnded.complete(null);
+    fixture.close();
+  }
+
+  /**
+   * A rule for new messages.
+   *
+   * @param violation prepares the broker and returns a request that violates the rule
+   * @param code the error code of the refusal, by origin
+   * @param origins the origins that can violate the rule; streams and sagas set their messages'
+   *     properties themselves
+   */
+  record Rule(
+      String name,
+      Function<BrokerFixture, Requests> violation,
+      Function<SendOrigin, ErrorCode> code,
+      Set<SendOrigin> origins) {}
+
+  private static List<Rule> rules() {
+    Function<SendOrigin, ErrorCode> illegal = _ -> MESSAGE_ILLEGAL;
+    return List.of(
+        new Rule("body size", _ -> order().body("x".repeat(MAX_BYTES + 1)), illegal, allBut()),
+        new Rule(
+            "properties size",
+            _ -> order().property("p", "x".repeat(40_000)),
+            illegal,
+            allBut(STREAM, SAGA)),
+        new Rule(
+            "write permission",
+            it -> toTopic(it, TopicConfig.READ, "MIXED"),
+            _ -> NO_PERMISSION,
+            allBut()),
+        new Rule(
+            "message type",
+            it -> toTopic(it, READ_WRITE, "NORMAL").property(ORDERING_KEY, "key"),
+            illegal,
+            allBut(STREAM, SAGA)),
+        new Rule(
+            "transaction topic",
+            it -> toTopic(it, READ_WRITE, "TRANSACTION"),
+            illegal,
+            allBut(TRANSACTION)),
+        new Rule(
+            "system topic",
+            _ -> Requests.to("TBW102"),
+            it -> it == DEVICE ? NO_PERMISSION : MESSAGE_ILLEGAL,
+            allBut()),
+        new Rule(
+            "dead-letter topic",
+            _ -> Requests.to("%DLQ%readers"),
+            it ->
+                switch (it) {
+                  case KEYED, TRANSACTION -> INVALID_PARAMETER;
+                  case DEVICE -> NO_PERMISSION;
+                  case STREAM -> ILLEGAL_OPERATION;
+                  default -> MESSAGE_ILLEGAL;
+                },
+            allBut(CLIENT)),
+        new Rule(
+            "half message",
+            _ -> order().property(MessageProperties.TRANSACTION, "true"),
+            it -> it == KEYED || it == TRANSACTION ? INVALID_PARAMETER : MESSAGE_ILLEGAL,
+            allBut(CLIENT, STREAM, SAGA)),
+        new Rule(
+            "delay limit",
+            _ -> order().property(MessageProperties.DELAY_MS, "9".repeat(15)),
+            illegal,
+            allBut(STREAM, SAGA)));
+  }
+
+  private static Set<SendOrigin> allBut(SendOrigin... exempt) {
+    Set<SendOrigin> origins = EnumSet.allOf(SendOrigin.class);
+    List.of(exempt).forEach(origins::remove);
+    return origins;
+  }
+
+  static Stream<Arguments> everyRuleOnEveryOrigin() {
+    return rules().stream()
+        .flatMap(rule ->
+            rule.origins().stream().map(it -> Arguments.of(Named.of(rule.name(), rule), it)));
+  }
+
+  @ParameterizedTest(name = "{0} on {1}")
+  @MethodSource("everyRuleOnEveryOrigin")
+  void aViolationIsRefusedAndStoresNothing(Rule rule, SendOrigin origin) {
+    SendRequest request = rule.violation().apply(fixture).build();
+
+    assertRefused(origin, request, rule.code().apply(origin));
+    assertThat(messages(request.topic())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aMissingTopicIsCreatedAndTheBrokerAddsItsProperties(SendOrigin origin) {
+    send(origin, order().build());
+
+    assertThat(messages(TOPIC))
+        .singleElement()
+        .satisfies(it ->
+            assertThat(it.propertiesText().replace('\u0001', '=').replace('\u0002', ';'))
+                .matches(
+                    ".*UNIQ_KEY=[0-9A-F]{32};"
+                        + "CLUSTER=DefaultCluster;MSG_REGION=DefaultRegion;TRACE_ON=true;"));
+    assertThat(fixture.broker.statistics())
+        .containsEntry("sent-messages-total", origin == SendOrigin.SAGA ? 2L : 1L);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aMissingTopicIsRefusedWithoutAutoCreation(SendOrigin origin) {
+    fixture.close();
+    fixture =
+        BrokerFixture.start(
+            BrokerSettings.DEFAULT.withTopics(BrokerSettings.Topics.DEFAULT.withAutoCreate(false)));
+
+    assertRefused(origin, order().build(), ErrorCode.TOPIC_NOT_FOUND);
+    assertThat(fixture.broker.topics().configured(TOPIC)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CLIENT", "KEYED", "TRANSACTION", "DEVICE", "INTAKE"})
+  void aDelayedMessageBecomesVisibleAtItsTime(SendOrigin origin) {
+    SendRequest request = order().property(MessageProperties.DELAY_MS, "60000").build();
+    send(origin, request);
+
+    fixture.pass(Duration.ofSeconds(59));
+    assertThat(messages(TOPIC)).isEmpty();
+    fixture.pass(Duration.ofSeconds(2));
+    assertThat(messages(TOPIC)).hasSize(1);
+  }
+
+  private static Requests order() {
+    return Requests.to(TOPIC).body("order");
+  }
+
+  private static Requests toTopic(BrokerFixture fixture, int permission, String type) {
+    Map<String, String> attributes = Map.of("message.type", type);
+    fixture
+        .broker
+        .topics()
+        .createOrUpdate(new TopicConfig(TOPIC, 1, 1, permission, 0, false, attributes));
+    return order();
+  }
+
+  private List<Message> messages(String topic) {
+    return IntStream.range(0, 8)
+        .boxed()
+        .flatMap(it -> fixture.messages(topic, it).stream())
+        .toList();
+  }
+
+  private void assertRefused(SendOrigin origin, SendRequest request, ErrorCode code) {
+    if (origin == SendOrigin.INTAKE) {
+      // An intake table records the text of a refusal, but not its code.
+      assertThat(enqueue(request)).isNotEmpty();
+    } else {
+      assertThat(BrokerFixture.codeOf(() -> send(origin, request))).isEqualTo(code);
+    }
+  }
+
+  private void send(SendOrigin origin, SendRequest request) {
+    Broker broker = fixture.broker;
+    Object _ =
+        switch (origin) {
+          case CLIENT -> fixture.send(request);
+          case BATCH -> get(broker.sending().sendBatch(batchOf(request)));
+          case KEYED -> get(broker.sending().sendOnce(request, SendKey.of("key")));
+          case TRANSACTION -> commitInTransaction(request);
+          case DEVICE ->
+              get(
+                  broker
+                      .devices()
+                      .publish(Caller.NOBODY, new DeviceSend(request, false, List.of())));
+          case INTAKE -> enqueue(request);
+          case STREAM -> commitAsStreamOutput(request);
+          case SAGA -> startSagaWithStep(request);
+        };
+  }
+
+  private static BatchSendRequest batchOf(SendRequest request) {
+    return new BatchSendRequest(
+        request, List.of(new BatchSendRequest.Entry(0, request.propertiesText(), request.body())));
+  }
+
+  private JointServices.Ended commitInTransaction(SendRequest request) {
+    JointServices joint = fixture.broker.sending().joint();
+    String group = request.producerGroup();
+    String id =
+        get(joint.open(new JointServices.OpenRequest(group, "key", "", Optional.empty())))
+            .transactionId();
+    get(joint.add(new JointServices.AddRequest(id, 0, request)));
+    return get(
+        joint.end(
+            new JointServices.EndRequest(id, group, "", Decision.COMMIT, Optional.empty(), false)));
+  }
+
+  private Commit.Verdict commitAsStreamOutput(SendRequest request) {
+    String id = "0123abcd";
+    fixture.topic("in", 1);
+    StreamServices streams = fixture.broker.streams();
+    FakeConnection member = new FakeConnection("member");
+    Plan plan = new Plan(List.of("in"), List.of(request.topic()), List.of(), "", "");
+    Layout layout = new Layout(id, List.of("escrowmq"), 1, true);
+    streams.open(new Open("app", Optional.of(new Open.Definition(layout, plan))));
+    Take take =
+        new Take("app", id, plan.version(), member.id(), Take.Wish.SHARE, 10_000, List.of());
+    TaskRow row = streams.take(take, member).tasks().getFirst();
+    TaskRow next =
+        new TaskRow(
+            row.name(),
+            row.epoch(),
+            row.commit() + 1,
+            row.progress(),
+            row.counts(),
+            row.size(),
+            row.stop(),
+            row.skip());
+    Commit.Output output =
+        new Commit.Output(request.topic(), false, 0, "key", 0, textOf(request).getBytes(UTF_8));
+    return streams.commit(
+        new Commit(
+            "app", id, List.of(new Commit.Task(next, List.of())), List.of(output), List.of()),
+        member);
+  }
+
+  /** The rules for a saga's messages apply to the message that starts the saga. */
+  private SendReceipt startSagaWithStep(SendRequest request) {
+    return fixture.send(
+        SagaDesk.TOPIC,
+        "{\"saga\":\"s\",\"key\":\"k\",\"steps\":[{\"name\":\"%s\",\"command\":\"%s\"}]}"
+            .formatted(request.topic(), textOf(request)));
+  }
+
+  private static String textOf(SendRequest request) {
+    return UTF_8.decode(request.body().duplicate()).toString();
+  }
+
+  /** Returns the reason for which the row was rejected, or an empty string if the row was moved. */
+  private String enqueue(SendRequest request) {
+    Map<String, String> properties = MessageProperties.parse(request.propertiesText());
+    SingleRowIntake intake =
+        new SingleRowIntake(
+            new IntakeRow(1, request.topic(), "", 0, 0, properties, request.body(), ""));
+    fixture.broker.moveFrom("table", intake, IntakeTopics.ALL);
+    fixture.broker.startMoving();
+    return get(intake.done);
+  }
+
+  /** An intake table with one row. */
+  private final class SingleRowIntake implements StoreIntake {
+    private final CompletableFuture<String> done = new CompletableFuture<>();
+    private final IntakeRow row;
+    private String rejection = "";
+
+    SingleRowIntake(IntakeRow row) {
+      this.row = row;
+    }
+
+    @Override
+    public long check() {
+      return 1;
+    }
+
+    @Override
+    public List<IntakeRow> read(int maxRows, long maxBytes) {
+      return done.isDone() ? List.of() : List.of(row);
+    }
+
+    @Override
+    public CompletionStage<WriteReceipt> move(WriteBatch batch, MovedRows rows) {
+      return fixture.storage.write(batch);
+    }
+
+    @Override
+    public void reject(IntakeRow rejected, String reason) {
+      rejection = reason;
+    }
+
+    /** The mover calls this method after each round. */
+    @Override
+    public void await(Duration atMost, boolean idle) {
+      done.complete(rejection);
+      testEnded.join();
+    }
+
+    @Override
+    public IntakeFigures figures() {
+      return IntakeFigures.NONE;
+    }
+
+    @Override
+    public void close() {}
+  }
+}
