@@ -24,6 +24,7 @@
     <module>kits/dev-mariadb</module>
     <module>kits/kept-checks</module>
     <module>lib/certificates</module>
+    <module>lib/json-reader</module>
     <module>lib/rocksdb-files</module>
     <module>storage-jdbc</module>
     <module>storage-commitlog</module>
@@ -34,6 +35,7 @@
     <module>spi-protocol</module>
     <module>core/saga-coordinator</module>
     <module>protocols/protocol-net</module>
+    <module>protocols/http-api</module>
     <module>protocols/protocol-remoting</module>
     <module>core/mq-broker</module>
     <module>protocols/protocol-grpc</module>
@@ -276,6 +278,16 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>certificates</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>json-reader</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>http-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -44,6 +44,10 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>http-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>certificates</artifactId>
     </dependency>
     <dependency>

@@ -17,6 +17,14 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>json-reader</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>http-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>spi-protocol</artifactId>
     </dependency>
     <dependency>

@@ -1,13 +1,12 @@
 package io.escrowmq.server.rest;
 
-import io.escrowmq.server.settings.Spelling;
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.http.api.JsonRequests;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.http.Statuses;
 import io.escrowmq.spi.storage.StorageException;
-import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,8 +20,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 import org.springframework.web.context.request.WebRequest;
 import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
-import tools.jackson.databind.DatabindException;
-import tools.jackson.databind.exc.PropertyBindingException;
+import tools.jackson.core.JacksonException;
 
 /** Every error as problem+json (RFC 9457) with {@code code} and {@code hint}. */
 @RestControllerAdvice
@@ -45,8 +43,8 @@ final class ApiErrors extends ResponseEntityExceptionHandler {
   }
 
   @ExceptionHandler
-  ProblemDetail api(ApiException e) {
-    return problem(e.status(), e.code(), text(e), e.hint());
+  ProblemDetail api(HttpProblemException e) {
+    return problem(e);
   }
 
   @ExceptionHandler
@@ -65,42 +63,11 @@ final class ApiErrors extends ResponseEntityExceptionHandler {
       HttpHeaders headers,
       HttpStatusCode status,
       WebRequest request) {
-    ProblemDetail problem =
-        switch (e.getCause()) {
-          case PropertyBindingException unknown -> unknownMember(unknown);
-          case DatabindException unfit -> unfitMember(unfit);
-          case null, default -> null;
-        };
-    return problem == null
-        ? super.handleHttpMessageNotReadable(e, headers, status, request)
-        : ResponseEntity.status(status).headers(headers).body(problem);
-  }
-
-  private static ProblemDetail unknownMember(PropertyBindingException e) {
-    List<String> known =
-        e.getKnownPropertyIds() == null
-            ? List.of()
-            : e.getKnownPropertyIds().stream().map(String::valueOf).sorted().toList();
-    return problem(
-        HttpStatus.BAD_REQUEST,
-        "INVALID_REQUEST",
-        "The request has a member '" + e.getPropertyName() + "' that means nothing here",
-        Spelling.nearest(e.getPropertyName(), known)
-            .map(nearest -> "Did you mean '" + nearest + "'?")
-            .orElseGet(() -> "There are: " + String.join(", ", known) + "."));
-  }
-
-  private static ProblemDetail unfitMember(DatabindException e) {
-    String path =
-        e.getPath().stream()
-            .map(it -> it.getPropertyName() == null ? "" + it.getIndex() : it.getPropertyName())
-            .collect(Collectors.joining("."));
-    return problem(
-        HttpStatus.BAD_REQUEST,
-        "INVALID_REQUEST",
-        (path.isEmpty() ? "The request" : "The member '" + path + "'")
-            + " has a value of another kind than it needs",
-        "docs/operating/rest.md and GET /api/v1/openapi.json describe the API.");
+    if (e.getCause() != null && !(e.getCause() instanceof JacksonException)) {
+      return super.handleHttpMessageNotReadable(e, headers, status, request);
+    }
+    ProblemDetail problem = problem(JsonRequests.refusal((JacksonException) e.getCause()));
+    return ResponseEntity.status(status).headers(headers).body(problem);
   }
 
   @Override
@@ -112,6 +79,10 @@ final class ApiErrors extends ResponseEntityExceptionHandler {
           "hint", "docs/operating/rest.md and GET /api/v1/openapi.json describe the API.");
     }
     return super.createResponseEntity(body, headers, status, request);
+  }
+
+  static ProblemDetail problem(HttpProblemException e) {
+    return problem(HttpStatus.valueOf(e.statusCode()), e.code(), e.detail(), e.hint());
   }
 
   private static ProblemDetail problem(HttpStatus status, String code, String text, String hint) {

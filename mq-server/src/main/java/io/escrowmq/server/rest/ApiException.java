@@ -1,6 +1,6 @@
 package io.escrowmq.server.rest;
 
-import io.escrowmq.spi.protocol.http.Undecided;
+import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.spi.storage.OwnCommand;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -10,7 +10,7 @@ import org.springframework.http.HttpStatus;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A refusal of the REST API itself. */
-public final class ApiException extends RuntimeException {
+public final class ApiException extends HttpProblemException {
 
   /** Of an error as problem+json (RFC 9457). */
   static final String TYPE = "application/problem+json";
@@ -18,16 +18,9 @@ public final class ApiException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final HttpStatus status;
-  private final String code;
-  private final String hint;
-
   /** With a code that is stable, for programs, and a hint that says what to do next. */
   public ApiException(HttpStatus status, String code, String message, String hint) {
-    super(message);
-    this.status = status;
-    this.code = code;
-    this.hint = OwnCommand.in(hint);
+    super(status.value(), code, message, OwnCommand.in(hint));
   }
 
   /** What was asked means nothing. */
@@ -45,33 +38,18 @@ public final class ApiException extends RuntimeException {
     return new ApiException(HttpStatus.NOT_FOUND, code, message, hint);
   }
 
-  /** The refusal of a decision. */
-  ApiException(Undecided why) {
-    this(HttpStatus.CONFLICT, why.code(), why.detail(), why.hint());
-  }
-
   HttpStatus status() {
-    return status;
-  }
-
-  /** Stable, for programs. */
-  public String code() {
-    return code;
-  }
-
-  String hint() {
-    return hint;
+    return HttpStatus.valueOf(statusCode());
   }
 
   String json() {
-    String detail = String.valueOf(getMessage());
     return JSON.writeValueAsString(
-        Map.of("status", status.value(), "code", code, "detail", detail, "hint", hint));
+        Map.of("status", statusCode(), "code", code(), "detail", detail(), "hint", hint()));
   }
 
   /** Where a filter answers instead of a controller. */
   public void write(HttpServletResponse response) throws IOException {
-    response.setStatus(status.value());
+    response.setStatus(statusCode());
     response.setContentType(TYPE);
     response.getOutputStream().write(json().getBytes(StandardCharsets.UTF_8));
   }

@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest;
 
-import io.escrowmq.server.rest.TransactionView.ProposalView;
+import io.escrowmq.http.api.TransactionOutcome;
+import io.escrowmq.http.api.TransactionView.ProposalView;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Verdict;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;

@@ -1,10 +1,12 @@
 package io.escrowmq.server.rest;
 
+import io.escrowmq.http.api.TransactionHandlers;
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.spi.protocol.BrokerServices;
 import jakarta.servlet.http.HttpServletRequest;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.http.HttpStatus;
@@ -25,6 +27,12 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
   /** The broker of the current request; it lets a caller do what that user may do. */
   public BrokerServices current() {
     return broker().as(caller.current());
+  }
+
+  /** The transaction and check routes of the current request's broker and caller. */
+  TransactionHandlers transactions() {
+    InetSocketAddress address = new InetSocketAddress(caller.address(), request.getRemotePort());
+    return new TransactionHandlers(current(), caller.identity(), caller.current().user(), address);
   }
 
   /** The broker of the first shard, or the only one, for a route that it answers. */

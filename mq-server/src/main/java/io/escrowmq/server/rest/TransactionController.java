@@ -1,8 +1,11 @@
 package io.escrowmq.server.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.server.rest.TransactionView.EventView;
-import io.escrowmq.server.rest.TransactionView.ProposalView;
+import io.escrowmq.http.api.TransactionOutcome;
+import io.escrowmq.http.api.TransactionPage;
+import io.escrowmq.http.api.TransactionView;
+import io.escrowmq.http.api.TransactionView.EventView;
+import io.escrowmq.http.api.TransactionView.ProposalView;
 import io.escrowmq.server.rest.bodies.BodyPreview;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.transactions.TransactionContents;
@@ -69,14 +72,6 @@ record TransactionController(Doors doors, RestCaller caller) {
       @Nullable String to,
       @Nullable Integer limit,
       @Nullable String cursor) {}
-
-  /**
-   * An answer.
-   *
-   * @param complete false if there may be more: go on with {@code nextCursor}
-   */
-  record Transactions(
-      List<TransactionView> transactions, boolean complete, @Nullable String nextCursor) {}
 
   /**
    * A transaction, what happened to it, newest first, and what is proposed about it.
@@ -156,12 +151,12 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   /** Transactions: parked ones, then held ones, then decided ones, newest first. */
   @GetMapping
-  Transactions list(Question question) {
+  TransactionPage list(Question question) {
     TransactionFilter filter = question.filter();
     int limit = question.limit() == null ? DEFAULT_LIMIT : question.limit();
     TransactionDesk.Page page =
         desk().list(filter.query(filter.states(), limit, question.cursor()));
-    return new Transactions(
+    return new TransactionPage(
         page.entries().stream().map(it -> TransactionView.of(it, keys(it))).toList(),
         page.cursor().isEmpty(),
         page.cursor().orElse(null));

@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest;
 
+import io.escrowmq.http.api.TransactionView;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;

@@ -15,6 +15,8 @@ final class Modules {
       Map.ofEntries(
           Map.entry("spi.storage", Set.of()),
           Map.entry("certificates", Set.of()),
+          Map.entry("json.reader", Set.of()),
+          Map.entry("http.api", Set.of("json.reader", "spi.protocol", "spi.storage")),
           Map.entry("spi.storage.testkit", Set.of("spi.storage")),
           Map.entry("stream.coordinator", Set.of()),
           Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
@@ -29,9 +31,16 @@ final class Modules {
           Map.entry("protocol.net", Set.of("certificates", "spi.protocol", "spi.storage")),
           Map.entry(
               "protocol.remoting",
-              Set.of("protocol.net", "spi.protocol", "spi.storage", "stream.coordinator")),
+              Set.of(
+                  "json.reader",
+                  "protocol.net",
+                  "spi.protocol",
+                  "spi.storage",
+                  "stream.coordinator")),
           Map.entry("protocol.grpc", Set.of("protocol.net", "spi.protocol", "spi.storage")),
-          Map.entry("protocol.http", Set.of("protocol.net", "spi.protocol", "spi.storage")),
+          Map.entry(
+              "protocol.http",
+              Set.of("http.api", "json.reader", "protocol.net", "spi.protocol", "spi.storage")),
           Map.entry("device.topics", Set.of("protocol.net", "spi.protocol", "spi.storage")),
           Map.entry(
               "protocol.mqtt",
@@ -39,7 +48,7 @@ final class Modules {
           Map.entry(
               "protocol.coap",
               Set.of("device.topics", "protocol.net", "spi.protocol", "spi.storage")),
-          Map.entry("saga.coordinator", Set.of("spi.protocol", "spi.storage")),
+          Map.entry("saga.coordinator", Set.of("json.reader", "spi.protocol", "spi.storage")),
           Map.entry(
               "broker",
               Set.of(
@@ -56,6 +65,7 @@ final class Modules {
           Map.entry(
               "server.settings",
               Set.of(
+                  "json.reader",
                   "server.checks",
                   "server.files",
                   "node",
@@ -92,6 +102,7 @@ final class Modules {
           Map.entry(
               "server",
               Set.of(
+                  "http.api",
                   "certificates",
                   "commandline",
                   "server.checks",
@@ -133,6 +144,7 @@ final class Modules {
           Map.entry(
               "tools.jackson",
               Set.of(
+                  "http.api",
                   "protocol.remoting",
                   "protocol.http",
                   "saga.coordinator",

@@ -2,6 +2,7 @@ package io.escrowmq.saga.coordinator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.MessageFormat;
 import java.io.ByteArrayInputStream;
@@ -46,9 +47,9 @@ public final class EventReader {
    */
   public static Event read(ByteBuffer body, int systemFlag) {
     String text = text(body, (systemFlag & MessageFormat.FLAG_COMPRESSED) != 0);
-    JsonObject fields = new JsonObject("the message", text);
+    JsonObject fields = SagaJson.object("the message", text);
     Event event = fields.has("token") ? answer(fields) : start(fields, text);
-    fields.requireAllTaken();
+    fields.rejectUnknownMembers();
     return event;
   }
 
@@ -58,7 +59,7 @@ public final class EventReader {
    * @throws IllegalArgumentException if it is no JSON
    */
   public static String answerByHand(String json) {
-    return JsonObject.single("the answer", json);
+    return SagaJson.single("the answer", json);
   }
 
   private static String text(ByteBuffer body, boolean compressed) {
@@ -89,7 +90,7 @@ public final class EventReader {
 
   private static Event.Answer answer(JsonObject fields) {
     Token token =
-        Token.parse(fields.text("token"))
+        Token.parse(required(fields, "token"))
             .orElseThrow(() -> new IllegalArgumentException("\"token\" is not that of a command"));
     if (Stream.of("done", "refused", "failed").filter(fields::has).count() != 1) {
       throw new IllegalArgumentException(
@@ -97,10 +98,10 @@ public final class EventReader {
     }
     if (fields.has("refused")) {
       return new Event.Answer(
-          token, Event.Result.REFUSED, fields.text("refused"), fields.flag("undo"), "");
+          token, Event.Result.REFUSED, required(fields, "refused"), fields.flag("undo"), "");
     }
     if (fields.has("failed")) {
-      return new Event.Answer(token, Event.Result.FAILED, fields.text("failed"), false, "");
+      return new Event.Answer(token, Event.Result.FAILED, required(fields, "failed"), false, "");
     }
     String step = token.action() == Action.COMPOSE ? name(fields, "step") : "";
     return new Event.Answer(
@@ -109,7 +110,7 @@ public final class EventReader {
 
   private static Event.Start start(JsonObject fields, String text) {
     String saga = name(fields, "saga");
-    String key = fields.text("key");
+    String key = required(fields, "key");
     if (key.isEmpty()
         || key.length() > LONGEST_KEY
         || key.codePoints().anyMatch(EventReader::isNoLetter)) {
@@ -118,8 +119,12 @@ public final class EventReader {
     }
     List<StepPlan> steps = new ArrayList<>();
     Map<String, String> commands = new HashMap<>();
-    for (String item : fields.items("steps", MOST_STEPS)) {
-      steps.add(step(new JsonObject("step " + (steps.size() + 1), item), steps, commands));
+    List<String> items = fields.texts("steps");
+    if (items.size() > MOST_STEPS) {
+      throw new IllegalArgumentException("the message has more than " + MOST_STEPS + " steps");
+    }
+    for (String item : items) {
+      steps.add(step(SagaJson.object("step " + (steps.size() + 1), item), steps, commands));
     }
     if (steps.isEmpty()) {
       throw new IllegalArgumentException("a saga has one step at least");
@@ -164,7 +169,7 @@ public final class EventReader {
             ? sharedStage(name, place, before)
             : before.isEmpty() ? 0 : before.getLast().stage() + 1;
     long withinMs = fields.number("withinMs", USUAL_WITHIN_MS, LEAST_WITHIN_MS, MOST_WITHIN_MS);
-    fields.requireAllTaken();
+    fields.rejectUnknownMembers();
     return new StepPlan(name, stage, place, composed, withinMs);
   }
 
@@ -194,8 +199,13 @@ public final class EventReader {
     return stage;
   }
 
+  /** A string member that must be present, and may be empty. */
+  private static String required(JsonObject fields, String member) {
+    return fields.optionalText(member).orElseThrow(() -> fields.missing(member));
+  }
+
   private static String name(JsonObject fields, String member) {
-    String name = fields.text(member);
+    String name = required(fields, member);
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
           "\"" + member + "\" has 1 to 100 characters of a-z, A-Z, 0-9, -, _ and |");
@@ -204,7 +214,7 @@ public final class EventReader {
   }
 
   private static String payload(JsonObject fields, String member) {
-    String json = fields.raw(member).orElse(NULL);
+    String json = fields.textOr(member, NULL);
     if (json.getBytes(UTF_8).length > MOST_PAYLOAD_BYTES) {
       throw new IllegalArgumentException("\"" + member + "\" has more than 256 KiB");
     }

@@ -31,17 +31,17 @@ public final class Letters {
 
   static Letter command(Saga saga, Step step, Action action, Payloads payloads) {
     StringBuilder body = begin(saga);
-    add(body, "step", JsonObject.quote(step.name()));
+    add(body, "step", SagaJson.quote(step.name()));
     add(
         body,
         "id",
-        JsonObject.quote(Digests.of(saga.origin.secret(), "id", Integer.toString(step.number))));
-    add(body, "action", JsonObject.quote(action.word()));
+        SagaJson.quote(Digests.of(saga.origin.secret(), "id", Integer.toString(step.number))));
+    add(body, "action", SagaJson.quote(action.word()));
     add(
         body,
         "place",
-        JsonObject.quote(step.plan.place().name().toLowerCase(Locale.ROOT).replace('_', '-')));
-    add(body, "token", JsonObject.quote(Token.of(saga, step.number, action).text()));
+        SagaJson.quote(step.plan.place().name().toLowerCase(Locale.ROOT).replace('_', '-')));
+    add(body, "token", SagaJson.quote(Token.of(saga, step.number, action).text()));
     if (action == Action.COMPOSE) {
       add(body, "input", required(payloads, Payloads.input(saga.id())));
       addAnswers(body, saga, step, payloads);
@@ -65,9 +65,9 @@ public final class Letters {
         int size = answer.getBytes(UTF_8).length;
         if (bytes + size <= MOST_ANSWER_BYTES) {
           bytes += size;
-          answers.add(JsonObject.quote(earlier.name()) + ":" + answer);
+          answers.add(SagaJson.quote(earlier.name()) + ":" + answer);
         } else {
-          tooLarge.add(JsonObject.quote(earlier.name()));
+          tooLarge.add(SagaJson.quote(earlier.name()));
         }
       }
     }
@@ -79,15 +79,14 @@ public final class Letters {
     boolean complete = saga.phase == Saga.Phase.COMPLETE;
     StringBuilder body = begin(saga);
     add(body, "complete", Boolean.toString(complete));
-    add(body, "step", JsonObject.quote(saga.causeStep));
-    add(body, "reason", JsonObject.quote(saga.cause));
+    add(body, "step", SagaJson.quote(saga.causeStep));
+    add(body, "reason", SagaJson.quote(saga.cause));
     return letter(saga, endTopic(saga.origin.name()), complete ? "complete" : "undone", body);
   }
 
   private static StringBuilder begin(Saga saga) {
-    StringBuilder body =
-        new StringBuilder("{\"saga\":").append(JsonObject.quote(saga.origin.name()));
-    add(body, "key", JsonObject.quote(saga.origin.key()));
+    StringBuilder body = new StringBuilder("{\"saga\":").append(SagaJson.quote(saga.origin.name()));
+    add(body, "key", SagaJson.quote(saga.origin.key()));
     return body;
   }
 

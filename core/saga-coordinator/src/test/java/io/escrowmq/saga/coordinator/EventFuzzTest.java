@@ -40,7 +40,7 @@ final class EventFuzzTest {
       assertThat(Turn.start(start, "id", "secret", 1).letters())
           .isNotEmpty()
           .allSatisfy(letter ->
-              assertThat(new JsonObject("a letter", letter.body()).text("key"))
+              assertThat(SagaJson.object("a letter", letter.body()).text("key"))
                   .isEqualTo(start.key()));
     }
   }

@@ -56,8 +56,9 @@ final class EventReaderTest {
       quoteCharacter = '`',
       textBlock =
           """
-          {"name":"a","command":1,"pivto":true}; "pivto", which means nothing
-          {"name":"a","command":1,"pivot":"true"}; has to be true or false
+          {"name":"a","command":1,"pivto":true}; unknown member 'pivto'
+          {"name":"a","command":1,"pivot":"true"}; must be true or false
+          {"name":"a","command":1,"pivot":null}; must be true or false
           {"name":"a","command":1,"command":2}; "command" twice
           {"name":"a"}; either a "command" or
           {"name":"a","command":1,"compose":true}; either a "command" or
@@ -84,12 +85,12 @@ final class EventReaderTest {
     assertThatThrownBy(() -> read("{\"token\":\"" + TOKEN + "\",\"done\":1,\"refused\":\"no\"}"))
         .hasMessageContaining("one of");
     assertThatThrownBy(() -> read("{\"token\":\"" + TOKEN + "\",\"failed\":\"no\",\"undo\":true}"))
-        .hasMessageContaining("means nothing");
+        .hasMessageContaining("unknown member");
     assertThatThrownBy(() -> read("{\"token\":\"guess\",\"done\":1}"))
         .hasMessageContaining("not that of a command");
     assertThatThrownBy(
             () -> read("{\"token\":\"" + TOKEN.replace("do", "compose") + "\",\"done\":1}"))
-        .hasMessageContaining("no \"step\"");
+        .hasMessageContaining("no 'step'");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.escrowmq.server.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.json.reader.Spelling;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;

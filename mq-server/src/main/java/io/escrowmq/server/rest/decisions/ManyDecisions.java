@@ -1,7 +1,7 @@
 package io.escrowmq.server.rest.decisions;
 
+import io.escrowmq.http.api.TransactionOutcome;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.TransactionOutcome;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import java.util.ArrayDeque;

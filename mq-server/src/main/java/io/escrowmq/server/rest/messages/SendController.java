@@ -3,12 +3,12 @@ package io.escrowmq.server.rest.messages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.http.api.SentProperties;
 import io.escrowmq.server.rest.Doors;
 import io.escrowmq.server.rest.Moments;
 import io.escrowmq.server.rest.Needs;
 import io.escrowmq.server.rest.NotFound;
 import io.escrowmq.server.rest.RestCaller;
-import io.escrowmq.server.rest.SentProperties;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.SendReceipt;

@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest.openapi;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -132,6 +134,9 @@ final class Schemas {
     Map<String, String> said = comments.of(type).parameters();
     for (RecordComponent component : type.getRecordComponents()) {
       Map<String, Object> member = new LinkedHashMap<>(of(component.getAnnotatedType()));
+      if (acceptsSingleValue(component)) {
+        member = ordered("oneOf", List.of(member, member.get("items")));
+      }
       if (said.containsKey(component.getName())) {
         member.put("description", said.get(component.getName()));
       }
@@ -149,9 +154,23 @@ final class Schemas {
     schema.put("properties", members);
   }
 
+  /** Whether a list may also be written as its only element. */
+  private static boolean acceptsSingleValue(RecordComponent component) {
+    JsonFormat format = component.getAccessor().getAnnotation(JsonFormat.class);
+    return format != null
+        && List.of(format.with()).contains(JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY);
+  }
+
   private static Map<String, Object> orNull(Map<String, Object> schema) {
     if (schema.get("type") instanceof String type) {
       schema.put("type", List.of(type, "null"));
+      return schema;
+    }
+    if (schema.get("oneOf") instanceof List<?> choices) {
+      schema.put(
+          "oneOf", Stream.concat(choices.stream(), Stream.of(ordered("type", "null"))).toList());
+    }
+    if (!schema.containsKey("$ref")) {
       return schema;
     }
     Map<String, Object> either = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.protocol.http.alibaba.HalfDecisions;
 import io.escrowmq.protocol.http.alibaba.HalfMessages;
 import io.escrowmq.protocol.http.alibaba.ReceiptFault;
@@ -89,8 +90,8 @@ final class AlibabaRoutes {
     };
   }
 
-  private static Refusal unknown(String kind) {
-    return Refusal.invalid(
+  private static HttpProblemException unknown(String kind) {
+    return HttpProblemException.invalid(
         "'trans' is '" + kind + "', which means nothing here",
         "Consumers say order, or leave it out; producers say pop, commit or rollback.");
   }
@@ -118,7 +119,7 @@ final class AlibabaRoutes {
         .query()
         .one("consumer")
         .filter(name -> !name.isEmpty())
-        .orElseThrow(() -> Members.missing("consumer"));
+        .orElseThrow(() -> HttpProblemException.missing("consumer"));
   }
 
   private CompletionStage<Answer> half(Request request, int most, Duration wait) {

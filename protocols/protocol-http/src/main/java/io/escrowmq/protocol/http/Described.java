@@ -1,12 +1,10 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.http.api.MessageFields;
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import java.nio.ByteBuffer;
-import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Base64;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,14 +26,15 @@ record Described(PlainMessage message, String group) {
   private static final Set<String> PARAMETERS =
       Set.of(TOPIC, GROUP, TAG, KEY, ORDERING_KEY, DELIVER_AT, DELAY);
 
-  private static final long MOST_DELAY_MS = Duration.ofDays(366).toMillis();
-
   /** By parameters, beside a body that is the message's. */
   static Described by(Query query, ByteBuffer body, long nowMs) {
     query.refuseOthers(PARAMETERS, PROPERTY);
     String topic =
-        query.one(TOPIC).filter(it -> !it.isBlank()).orElseThrow(() -> Members.missing(TOPIC));
-    long delayMs = query.number(DELAY, 0, 0, MOST_DELAY_MS);
+        query
+            .one(TOPIC)
+            .filter(it -> !it.isBlank())
+            .orElseThrow(() -> HttpProblemException.missing(TOPIC));
+    long delayMs = query.number(DELAY, 0, 0, MessageFields.MAX_DELAY_MS);
     return new Described(
         new PlainMessage(
             topic,
@@ -43,75 +42,24 @@ record Described(PlainMessage message, String group) {
             query.one(TAG).orElse(""),
             query.all(KEY),
             query.one(ORDERING_KEY).orElse(""),
-            deliverAtMs(query.one(DELIVER_AT), delayMs, nowMs),
+            MessageFields.deliverAtMs(query.one(DELIVER_AT), delayMs, nowMs),
             query.startingWith(PROPERTY)),
         query.one(GROUP).orElse(Sending.GROUP));
   }
 
   /** By the members of a JSON object; others may belong to the request too. */
-  static Described by(Members members, long nowMs) {
-    String topic = members.needed(TOPIC);
-    long delayMs = members.number(DELAY, 0, 0, MOST_DELAY_MS);
+  static Described by(JsonObject members, long nowMs) {
+    String topic = members.text(TOPIC);
+    long delayMs = members.number(DELAY, 0, 0, MessageFields.MAX_DELAY_MS);
     return new Described(
         new PlainMessage(
             topic,
-            body(members),
-            either(members, TAG, "tags").orElse(""),
+            MessageFields.body(members.optionalText("body"), members.optionalText("bodyBase64")),
+            MessageFields.tag(members.optionalText(TAG), members.optionalText("tags")),
             members.texts("keys"),
-            members.text(ORDERING_KEY).orElse(""),
-            deliverAtMs(members.textOrNumber(DELIVER_AT), delayMs, nowMs),
-            members.named("properties")),
-        members.text(GROUP).orElse(Sending.GROUP));
-  }
-
-  /** Transactions of the REST API say {@code tags}. */
-  private static Optional<String> either(Members members, String name, String other) {
-    Optional<String> one = members.text(name);
-    Optional<String> two = members.text(other);
-    if (one.isPresent() && two.isPresent()) {
-      throw exclusive(name, other);
-    }
-    return one.or(() -> two);
-  }
-
-  private static ByteBuffer body(Members members) {
-    Optional<ByteBuffer> text = members.utf8("body");
-    Optional<String> base64 = members.text("bodyBase64");
-    if (text.isPresent() && base64.isPresent()) {
-      throw exclusive("body", "bodyBase64");
-    }
-    if (base64.isEmpty()) {
-      return text.orElseThrow(() -> Members.missing("body"));
-    }
-    try {
-      return ByteBuffer.wrap(Base64.getDecoder().decode(base64.get()));
-    } catch (IllegalArgumentException e) {
-      throw Refusal.invalid("'bodyBase64' is not Base64", "Or send text as 'body'.");
-    }
-  }
-
-  /** Zero for at once. */
-  private static long deliverAtMs(Optional<String> at, long delayMs, long nowMs) {
-    if (at.isEmpty()) {
-      return delayMs == 0 ? 0 : nowMs + delayMs;
-    }
-    if (delayMs != 0) {
-      throw exclusive(DELIVER_AT, DELAY);
-    }
-    String text = at.get();
-    try {
-      return !text.isEmpty() && text.chars().allMatch(it -> it >= '0' && it <= '9')
-          ? Long.parseLong(text)
-          : Instant.parse(text).toEpochMilli();
-    } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
-      throw Refusal.invalid(
-          "'" + DELIVER_AT + "' is no time: " + text,
-          "Write it like 2026-11-23T08:30:00Z, or in milliseconds since 1970.");
-    }
-  }
-
-  private static Refusal exclusive(String name, String other) {
-    return Refusal.invalid(
-        "'" + name + "' and '" + other + "' exclude each other", "Send one of them.");
+            members.textOr(ORDERING_KEY, ""),
+            MessageFields.deliverAtMs(members.textOrNumber(DELIVER_AT), delayMs, nowMs),
+            members.textMap("properties")),
+        members.textOr(GROUP, Sending.GROUP));
   }
 }

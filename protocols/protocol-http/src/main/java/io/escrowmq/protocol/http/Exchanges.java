@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.protocol.http.Outlet.Push;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.netty.buffer.ByteBuf;
@@ -248,7 +249,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     Outlet.Form form;
     try {
       form = answer.isSocket() ? SocketFrames.open(context, incoming.head()) : Events.open(context);
-    } catch (Refusal e) {
+    } catch (HttpProblemException e) {
       send(context, incoming, Problems.answer(e));
       return;
     }

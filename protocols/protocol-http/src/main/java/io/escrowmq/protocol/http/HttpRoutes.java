@@ -17,7 +17,6 @@ final class HttpRoutes {
     Sending sending = new Sending(node);
     Receipts receipts = pushing.receipts();
     Transactions transactions = new Transactions(node);
-    Checks checks = new Checks();
     AlibabaRoutes alibaba = new AlibabaRoutes(node, receiving, receipts);
     return new RouteTable(
         List.of(
@@ -38,8 +37,9 @@ final class HttpRoutes {
             Route.of(GET, API + "transactions/{id}/messages", Kind.BESIDE, transactions::messages),
             Route.of(POST, API + "transactions/{id}/commit", Kind.BESIDE, transactions::commit),
             Route.of(POST, API + "transactions/{id}/rollback", Kind.BESIDE, transactions::rollback),
-            Route.of(GET, API + "checks/{group}", Kind.BESIDE, checks::open),
-            Route.of(POST, API + "checks/{group}/{handle}", Kind.BESIDE, checks::decide)));
+            Route.of(GET, API + "checks/{group}", Kind.BESIDE, transactions::openChecks),
+            Route.of(
+                POST, API + "checks/{group}/{handle}", Kind.BESIDE, transactions::answerCheck)));
   }
 
   /** A word about messages that a consumer has. */

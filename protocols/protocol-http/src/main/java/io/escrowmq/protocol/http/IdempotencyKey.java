@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.List;
@@ -18,7 +19,7 @@ final class IdempotencyKey {
   /**
    * The key of a request, if it has one.
    *
-   * @throws Refusal if the key is none, or nobody would look at it
+   * @throws HttpProblemException if the key is none, or nobody would look at it
    */
   static Optional<SendKey> of(HttpHeaders headers, Route route) {
     List<String> all = headers.getAll(HEADER);
@@ -26,14 +27,14 @@ final class IdempotencyKey {
       return Optional.empty();
     }
     if (!route.takesKey()) {
-      throw Refusal.invalid(
+      throw HttpProblemException.invalid(
           "Only messages that are sent can have an " + HEADER + "; nothing was done",
           "Leave it out: requests of transactions, receipts and decisions can be repeated without"
               + " one.");
     }
     String text = all.getFirst().strip();
     if (all.size() > 1 || !text.chars().allMatch(it -> it >= ' ' && it <= '~')) {
-      throw Refusal.invalid(
+      throw HttpProblemException.invalid(
           "The " + HEADER + " is there more than once, or has characters that are not ASCII",
           "Send one, for example a UUID.");
     }

@@ -1,61 +1,63 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.http.api.JsonRequests;
+import io.escrowmq.json.reader.JsonObject;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.ObjectReader;
 
 /** JSON in requests and answers. Stateless. */
 final class Json {
 
-  /** Each becomes an object: many short ones would take some fifty times the body's memory. */
-  private static final long MOST_PARTS = 1_000_000;
-
-  private static final JsonMapper MAPPER =
-      JsonMapper.builder(
-              JsonFactory.builder()
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder().maxTokenCount(MOST_PARTS).build())
-                  .build())
-          .enable(
-              DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY,
-              DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
+  private static final ObjectReader STRICT =
+      JsonRequests.MAPPER
+          .readerFor(Object.class)
+          .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
 
   private Json() {}
 
   static byte[] write(Object value) {
-    return MAPPER.writeValueAsBytes(value);
+    return JsonRequests.MAPPER.writeValueAsBytes(value);
   }
 
-  /**
-   * The value of a request.
-   *
-   * @throws Refusal if it is none
-   */
-  static JsonNode read(ByteBuffer body) {
+  /** Binds a request body to a record, by the rules of the REST API. */
+  static <T> T read(ByteBuffer body, Class<T> type) {
+    return JsonRequests.read(bytes(body), type);
+  }
+
+  /** Parses a request body into maps, lists, strings, numbers and booleans. */
+  static @Nullable Object read(ByteBuffer body) {
+    try {
+      Object value = STRICT.readValue(bytes(body));
+      JsonRequests.requireUnicode("", value);
+      return value;
+    } catch (JacksonException e) {
+      throw JsonRequests.malformed(
+          "The body is no JSON: " + e.getOriginalMessage(), JsonRequests.HINT);
+    }
+  }
+
+  /** Parses a request body that must be an object. */
+  static JsonObject readObject(ByteBuffer body) {
+    return object(read(body));
+  }
+
+  static JsonObject object(@Nullable Object value) {
+    return JsonObject.strict(
+        "The request",
+        value,
+        (kind, message) ->
+            kind == JsonObject.ErrorKind.VALUE
+                ? HttpProblemException.invalid(message, JsonRequests.HINT)
+                : JsonRequests.malformed(message, JsonRequests.HINT));
+  }
+
+  private static byte[] bytes(ByteBuffer body) {
     byte[] bytes = new byte[body.remaining()];
     body.get(bytes);
-    JsonNode value;
-    try {
-      value = MAPPER.readTree(bytes);
-    } catch (JacksonException e) {
-      throw unreadable(": " + e.getOriginalMessage());
-    }
-    if (value == null || value.isMissingNode()) {
-      throw unreadable(": it is empty");
-    }
-    return value;
-  }
-
-  private static Refusal unreadable(String why) {
-    return new Refusal(
-        400,
-        "INVALID_REQUEST",
-        "The body is no JSON" + why,
-        "docs/http.md has an example of each request.");
+    return bytes;
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.protocol.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.http.Statuses;
@@ -45,7 +46,8 @@ final class Problems {
   /** Why something failed, for an answer that says more. */
   static Problem of(Throwable failure) {
     return switch (cause(failure)) {
-      case Refusal it -> new Problem(it.status(), it.code(), text(it), it.hint());
+      case HttpProblemException it ->
+          new Problem(it.statusCode(), it.code(), it.detail(), it.hint());
       case BrokerException it ->
           new Problem(Statuses.of(it.code()), it.code().name(), text(it), it.remedy());
       case StorageException it ->

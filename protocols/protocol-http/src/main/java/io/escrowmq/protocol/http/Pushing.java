@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.QueueStride;
@@ -50,7 +51,7 @@ final class Pushing {
   private CompletionStage<Outlet.Source> source(Request request) {
     Query query = request.query();
     query.refuseOthers(PARAMETERS, "");
-    String topic = query.one("topic").orElseThrow(() -> Members.missing("topic"));
+    String topic = query.one("topic").orElseThrow(() -> HttpProblemException.missing("topic"));
     int room = (int) query.number("credits", USUAL_CREDITS, 1, MOST_CREDITS);
     PushSubscription.Wish wish =
         new PushSubscription.Wish(

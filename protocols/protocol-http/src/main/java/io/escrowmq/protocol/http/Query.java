@@ -2,6 +2,7 @@ package io.escrowmq.protocol.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.http.api.HttpProblemException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class Query {
    * Reads them.
    *
    * @param text as it came, a character for each byte
-   * @throws Refusal if that is not possible
+   * @throws HttpProblemException if that is not possible
    */
   static Query parse(String text) {
     Map<String, List<String>> values = new LinkedHashMap<>();
@@ -43,7 +44,7 @@ final class Query {
         continue;
       }
       if (count == MOST) {
-        throw Refusal.invalid(
+        throw HttpProblemException.invalid(
             "The request has more than " + MOST + " parameters", "Send the message as JSON.");
       }
       count++;
@@ -91,8 +92,8 @@ final class Query {
     return (byte) HexFormat.fromHexDigits(text, from, from + 2);
   }
 
-  private static Refusal unreadable(String text) {
-    return Refusal.invalid(
+  private static HttpProblemException unreadable(String text) {
+    return HttpProblemException.invalid(
         "The address has a part that cannot be read: "
             + text.substring(0, Math.min(text.length(), 80)),
         "Write it in UTF-8, and other characters than letters and digits as % with two hexadecimal"
@@ -107,7 +108,7 @@ final class Query {
   Optional<String> one(String name) {
     List<String> all = all(name);
     if (all.size() > 1) {
-      throw Refusal.invalid(
+      throw HttpProblemException.invalid(
           "'" + name + "' is there " + all.size() + " times", "Send one of them.");
     }
     return all.stream().findFirst();
@@ -134,8 +135,8 @@ final class Query {
     throw range(name, text.get(), least, most);
   }
 
-  private static Refusal range(String name, String text, long least, long most) {
-    return Refusal.invalid(
+  private static HttpProblemException range(String name, String text, long least, long most) {
+    return HttpProblemException.invalid(
         "'"
             + name
             + "' is '"
@@ -150,7 +151,8 @@ final class Query {
   boolean flag(String name) {
     String text = one(name).orElse("false");
     if (!text.equals("true") && !text.equals("false")) {
-      throw Refusal.invalid("'" + name + "' is '" + text + "'", "It is true or false.");
+      throw HttpProblemException.invalid(
+          "'" + name + "' is '" + text + "'", "It is true or false.");
     }
     return text.equals("true");
   }
@@ -175,7 +177,7 @@ final class Query {
     for (String name : values.keySet()) {
       boolean fits = !beginning.isEmpty() && name.startsWith(beginning);
       if (!fits && !known.contains(name)) {
-        throw Refusal.invalid(
+        throw HttpProblemException.invalid(
             "The request has a parameter '" + name + "' that means nothing here",
             "There are: "
                 + String.join(", ", new TreeSet<>(known))

@@ -1,6 +1,8 @@
 package io.escrowmq.protocol.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.Delivery.Outcome;
 import io.escrowmq.spi.protocol.PopServices;
@@ -55,9 +57,9 @@ final class Receipts {
   }
 
   CompletionStage<Answer> acknowledge(Request request, ByteBuffer body) {
-    Members members = Members.of(body);
+    JsonObject members = Json.readObject(body);
     Word word = word(request, members);
-    members.done();
+    members.rejectUnknownMembers();
     return acknowledged(word).thenApply(Receipts::answer);
   }
 
@@ -75,10 +77,10 @@ final class Receipts {
 
   /** Keeps the messages for so long from now on; their receipts stay good. */
   CompletionStage<Answer> extend(Request request, ByteBuffer body) {
-    Members members = Members.of(body);
+    JsonObject members = Json.readObject(body);
     Word word = word(request, members);
     long leaseMs = members.number("leaseMs", Receiving.USUAL_LEASE_MS, 1, Receiving.MOST_LEASE_MS);
-    members.done();
+    members.rejectUnknownMembers();
     return word.popping()
         .leases()
         .hold(word.group(), word.deliveries(), leaseMs)
@@ -90,10 +92,10 @@ final class Receipts {
 
   /** Gives the messages back for another attempt. */
   CompletionStage<Answer> retry(Request request, ByteBuffer body) {
-    Members members = Members.of(body);
+    JsonObject members = Json.readObject(body);
     Word word = word(request, members);
     long delayMs = members.number("delayMs", 0, 0, Receiving.MOST_LEASE_MS);
-    members.done();
+    members.rejectUnknownMembers();
     return each(
         word,
         delivery ->
@@ -104,9 +106,9 @@ final class Receipts {
 
   /** Makes the messages dead letters of the group. */
   CompletionStage<Answer> giveUp(Request request, ByteBuffer body) {
-    Members members = Members.of(body);
+    JsonObject members = Json.readObject(body);
     Word word = word(request, members);
-    members.done();
+    members.rejectUnknownMembers();
     return each(word, delivery -> word.popping().leases().giveUp(word.group(), delivery));
   }
 
@@ -131,13 +133,13 @@ final class Receipts {
                 answer(outcomes(word, outcomes.stream().map(CompletableFuture::join).toList()))));
   }
 
-  private static Word word(Request request, Members members) {
+  private static Word word(Request request, JsonObject members) {
     return word(request.caller(), request.name("group"), members.texts("receipts"));
   }
 
   private static Word word(HttpCaller caller, String group, List<String> receipts) {
     if (receipts.isEmpty() || receipts.size() > MOST) {
-      throw Refusal.invalid(
+      throw HttpProblemException.invalid(
           "The request has " + receipts.size() + " 'receipts', and has to have 1 to " + MOST,
           "Send them as they came with the messages.");
     }

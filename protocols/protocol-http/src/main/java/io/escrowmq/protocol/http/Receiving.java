@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
@@ -129,8 +131,8 @@ final class Receiving {
   }
 
   private static PopRequest pop(Request request, HttpCaller caller, ByteBuffer body) {
-    Members wish = Members.of(body);
-    String topic = wish.needed("topic");
+    JsonObject wish = Json.readObject(body);
+    String topic = wish.text("topic");
     PopRequest pop =
         new PopRequest(
             caller,
@@ -142,10 +144,10 @@ final class Receiving {
             wish.number("leaseMs", USUAL_LEASE_MS, 1, MOST_LEASE_MS),
             wish.number("waitMs", 0, 0, MOST_WAIT_MS),
             false,
-            filter(topic, wish.text("filter"), wish.text("filterType")),
+            filter(topic, wish.optionalText("filter"), wish.optionalText("filterType")),
             wish.flag("ordered"),
-            wish.text("attemptId").orElse(""));
-    wish.done();
+            wish.optionalText("attemptId").orElse(""));
+    wish.rejectUnknownMembers();
     return pop;
   }
 
@@ -153,7 +155,7 @@ final class Receiving {
       String topic, Optional<String> filter, Optional<String> filterType) {
     String type = filterType.orElse(Subscription.TAG);
     if (!type.equals(Subscription.TAG) && !type.equals(Subscription.SQL92)) {
-      throw Refusal.invalid(
+      throw HttpProblemException.invalid(
           "'filterType' is '" + type + "'", "It is TAG or SQL92; TAG if you leave it out.");
     }
     return filter.map(text -> new Subscription(topic, type, text, 0));

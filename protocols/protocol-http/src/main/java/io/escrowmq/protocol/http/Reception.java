@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.protocol.http.alibaba.SignedLogin;
 import io.escrowmq.protocol.net.PeerFaults;
 import io.escrowmq.protocol.net.TrafficMetric;
@@ -50,7 +51,7 @@ final class Reception {
    * What the request is.
    *
    * @param open false once nobody waits for the answer any more
-   * @throws Refusal if it is not answered
+   * @throws HttpProblemException if it is not answered
    */
   Request receive(HttpRequest head, HttpConnection connection, BooleanSupplier open) {
     if (node.traffic().requests().isClosed()) {

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ final class RouteTable {
    * The request in the words of its route.
    *
    * @param address path and parameters, with or without the server before them
-   * @throws Refusal if there is no such route
+   * @throws HttpProblemException if there is no such route
    */
   Request find(String method, String address, HttpCaller caller) {
     String target = withoutServer(address);

@@ -1,6 +1,8 @@
 package io.escrowmq.protocol.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.http.Problems.Problem;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** Producers that send messages. */
 final class Sending {
@@ -53,18 +54,18 @@ final class Sending {
 
   /** JSON: a message, or several, each of them on its own. */
   CompletionStage<Answer> some(Request request, ByteBuffer body) {
-    JsonNode value = Json.read(body);
-    if (!value.isArray()) {
+    Object value = Json.read(body);
+    if (!(value instanceof List<?> batch)) {
       return send(described(value), request, 0).thenApply(sent -> Answer.json(CREATED, sent));
     }
-    if (value.isEmpty() || value.size() > MOST) {
-      throw Refusal.invalid(
-          "The request has " + value.size() + " messages, and has to have 1 to " + MOST,
+    if (batch.isEmpty() || batch.size() > MOST) {
+      throw HttpProblemException.invalid(
+          "The request has " + batch.size() + " messages, and has to have 1 to " + MOST,
           "Send them with several requests.");
     }
     // All are read before the first is sent: who cannot say what he wants has sent nothing.
     List<Described> messages = new ArrayList<>();
-    value.values().forEach(one -> messages.add(described(one)));
+    batch.forEach(one -> messages.add(described(one)));
     List<CompletableFuture<Object>> results = new ArrayList<>();
     for (Described message : messages) {
       results.add(result(message, request, results.size()));
@@ -73,10 +74,10 @@ final class Sending {
         .thenApply(_ -> several(results.stream().map(CompletableFuture::join).toList()));
   }
 
-  private Described described(JsonNode value) {
-    Members members = new Members(value);
+  private Described described(@Nullable Object value) {
+    JsonObject members = Json.object(value);
     Described message = Described.by(members, node.context().time().nowMs());
-    members.done();
+    members.rejectUnknownMembers();
     return message;
   }
 

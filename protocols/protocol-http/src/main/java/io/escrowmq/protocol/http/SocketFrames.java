@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -72,7 +73,7 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
   /**
    * Begins to speak WebSocket.
    *
-   * @throws Refusal if the client does not want to, or cannot
+   * @throws HttpProblemException if the client does not want to, or cannot
    */
   static Outlet.Form open(ChannelHandlerContext context, HttpRequest head) {
     HttpHeaders headers = head.headers();
@@ -139,7 +140,9 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
       default -> {
         over = true;
         outlet.fail(
-            Problems.of(Refusal.invalid("A frame has bytes and no text", "Send JSON as text.")));
+            Problems.of(
+                HttpProblemException.invalid(
+                    "A frame has bytes and no text", "Send JSON as text.")));
       }
     }
   }

@@ -1,12 +1,13 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.http.Route.Handler;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a consumer says on its socket: {@code {"ack":["R"]}} is what the route {@code ack} gets as
@@ -36,13 +37,13 @@ final class Words {
    */
   Answer hear(Request request, IntConsumer credits, byte[] text) {
     try {
-      JsonNode value = Json.read(ByteBuffer.wrap(text));
-      if (value instanceof ObjectNode said && !said.has(CREDITS)) {
-        return settle(request, said);
+      Object value = Json.read(ByteBuffer.wrap(text));
+      if (value instanceof Map<?, ?> said && !said.containsKey(CREDITS)) {
+        return settle(request, new LinkedHashMap<>(said));
       }
-      Members members = new Members(value);
+      JsonObject members = Json.object(value);
       int more = (int) members.number(CREDITS, 0, 1, Pushing.MOST_CREDITS);
-      members.done();
+      members.rejectUnknownMembers();
       credits.accept(more);
       return Answer.json(200, Map.of(CREDITS, more));
     } catch (RuntimeException e) {
@@ -51,11 +52,10 @@ final class Words {
     }
   }
 
-  private Answer settle(Request request, ObjectNode said) {
+  private Answer settle(Request request, Map<Object, Object> said) {
     for (Map.Entry<String, Handler> route : routes.entrySet()) {
-      JsonNode receipts = said.remove(route.getKey());
-      if (receipts != null) {
-        said.set("receipts", receipts);
+      if (said.containsKey(route.getKey())) {
+        said.put("receipts", said.remove(route.getKey()));
         return route
             .getValue()
             .answer(request, ByteBuffer.wrap(Json.write(said)))
@@ -63,7 +63,7 @@ final class Words {
             .join();
       }
     }
-    throw Refusal.invalid(
+    throw HttpProblemException.invalid(
         "This says nothing that means something here",
         "There are: " + String.join(", ", new TreeSet<>(routes.keySet())) + ", " + CREDITS + ".");
   }

@@ -79,7 +79,7 @@ final class TransactionsTest {
         .isEqualTo(404);
     Reply decided = client.post("checks/shop/" + id, "{\"decision\":\"commit\"}");
     assertThat(decided.json().toString())
-        .isEqualTo("{\"outcome\":\"decided\",\"decision\":\"COMMIT\"}");
+        .isEqualTo("{\"outcome\":\"decided\",\"decision\":\"COMMIT\",\"proposal\":null}");
     assertThat(client.post("checks/shop/" + id, "{\"decision\":\"rollback\"}").status())
         .isEqualTo(409);
     assertThat(client.post("checks/shop/" + id, "{\"decision\":\"perhaps\"}").status())

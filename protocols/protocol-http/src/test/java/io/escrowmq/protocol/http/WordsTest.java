@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
@@ -66,9 +68,9 @@ final class WordsTest {
     for (int i = 0; i < 1_000; i++) {
       PlainMessage sent = message(random);
       ByteBuffer json = ByteBuffer.wrap(Json.write(HttpUnderTest.json(sent)));
-      Members members = Members.of(json);
+      JsonObject members = Json.readObject(json);
       assertThat(Described.by(members, NOW_MS).message()).isEqualTo(sent);
-      members.done();
+      members.rejectUnknownMembers();
       Query query = Query.parse(HttpUnderTest.parameters(sent));
       assertThat(Described.by(query, sent.body(), NOW_MS).message()).isEqualTo(sent);
     }
@@ -104,7 +106,7 @@ final class WordsTest {
   void jsonHasSoManyParts() {
     byte[] numbers = ("[" + "0,".repeat(1_000_000) + "0]").getBytes(UTF_8);
     assertThatThrownBy(() -> Json.read(ByteBuffer.wrap(numbers)))
-        .isInstanceOf(Refusal.class)
+        .isInstanceOf(HttpProblemException.class)
         .hasMessageContaining("1000000");
   }
 
@@ -150,7 +152,7 @@ final class WordsTest {
             Assertions.assertEquals(Optional.of(value), Query.parse(written).one(name));
           });
       Described _ = Described.by(query, ByteBuffer.allocate(0), NOW_MS);
-    } catch (Refusal | BrokerException expected) {
+    } catch (HttpProblemException | BrokerException expected) {
       Assertions.assertNotNull(expected.getMessage());
     }
   }
@@ -158,11 +160,11 @@ final class WordsTest {
   @FuzzTest(maxDuration = "60s")
   void json(byte[] bytes) {
     try {
-      Members members = Members.of(ByteBuffer.wrap(bytes));
+      JsonObject members = Json.readObject(ByteBuffer.wrap(bytes));
       PlainMessage message = Described.by(members, NOW_MS).message();
-      Members again = Members.of(ByteBuffer.wrap(Json.write(HttpUnderTest.json(message))));
+      JsonObject again = Json.readObject(ByteBuffer.wrap(Json.write(HttpUnderTest.json(message))));
       Assertions.assertEquals(message, Described.by(again, NOW_MS).message());
-    } catch (Refusal | BrokerException expected) {
+    } catch (HttpProblemException | BrokerException expected) {
       Assertions.assertNotNull(expected.getMessage());
     }
   }

@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.request.Fields;
-import io.escrowmq.protocol.remoting.wire.JsonObject;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;

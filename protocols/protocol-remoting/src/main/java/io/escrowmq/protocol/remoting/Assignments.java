@@ -2,8 +2,8 @@ package io.escrowmq.protocol.remoting;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
-import io.escrowmq.protocol.remoting.wire.JsonObject;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.RequestModes;
 import io.escrowmq.spi.protocol.RequestModes.Mode;

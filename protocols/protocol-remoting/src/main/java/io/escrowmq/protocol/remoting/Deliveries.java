@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.request.Fields;
-import io.escrowmq.protocol.remoting.wire.JsonObject;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import io.escrowmq.spi.protocol.Delivery;

@@ -2,7 +2,7 @@ package io.escrowmq.protocol.remoting;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
-import io.escrowmq.protocol.remoting.wire.JsonObject;
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import io.escrowmq.spi.protocol.GroupConfig;

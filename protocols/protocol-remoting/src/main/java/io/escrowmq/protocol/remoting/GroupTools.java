@@ -2,8 +2,8 @@ package io.escrowmq.protocol.remoting;
 
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.request.Fields;
-import io.escrowmq.protocol.remoting.wire.JsonObject;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;

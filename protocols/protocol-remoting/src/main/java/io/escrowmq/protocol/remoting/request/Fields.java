@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.remoting.request;
 
-import io.escrowmq.protocol.remoting.wire.JsonObject;
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;

@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.remoting.request;
 
-import io.escrowmq.protocol.remoting.wire.JsonObject;
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Heartbeat.ConsumeFrom;
 import io.escrowmq.spi.protocol.Heartbeat.ConsumeType;

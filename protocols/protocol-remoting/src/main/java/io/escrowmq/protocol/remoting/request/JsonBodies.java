@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.remoting.request;
 
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.wire.FrameLimits;
-import io.escrowmq.protocol.remoting.wire.JsonObject;
 import io.escrowmq.protocol.remoting.wire.JsonText;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;

@@ -1,10 +1,11 @@
 package io.escrowmq.protocol.remoting.request;
 
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueLocks;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Send;
 import io.escrowmq.protocol.remoting.wire.FrameLimits;
-import io.escrowmq.protocol.remoting.wire.JsonObject;
+import io.escrowmq.protocol.remoting.wire.JsonText;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
@@ -30,7 +31,7 @@ public final class RequestParser {
    * @throws ProtocolException if a field or the body is missing or malformed
    */
   public RemotingRequest parse(RemotingCommand command, ByteBuffer body) {
-    Fields fields = new Fields(command, JsonObject.NONE);
+    Fields fields = new Fields(command, JsonText.NONE);
     return switch (command.code()) {
       case RequestCodes.SEND_MESSAGE,
           RequestCodes.SEND_MESSAGE_V2,
@@ -113,7 +114,7 @@ public final class RequestParser {
           RequestCodes.AUTH_CREATE_ACL,
           RequestCodes.AUTH_UPDATE_ACL ->
           bodies.object(body, code);
-      default -> JsonObject.NONE;
+      default -> JsonText.NONE;
     };
   }
 

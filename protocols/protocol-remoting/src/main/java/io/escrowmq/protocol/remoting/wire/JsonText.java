@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.remoting.wire;
 
+import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -44,6 +45,12 @@ public final class JsonText {
                   .build())
           .build();
 
+  private static final JsonObject.ErrorFactory ERRORS =
+      (_, message) -> new ProtocolException(Fault.BAD_BODY, message);
+
+  /** Of a request that has none. */
+  public static final JsonObject NONE = JsonObject.lenient("the body", Map.of(), ERRORS);
+
   private JsonText() {}
 
   static JsonParser parser(byte[] utf8) {
@@ -65,7 +72,7 @@ public final class JsonText {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw new ProtocolException(Fault.BAD_BODY, what + " is not a JSON object");
       }
-      return new JsonObject(what, new Values(parser).members());
+      return JsonObject.lenient(what, new Values(parser).members(), ERRORS);
     } catch (JacksonException e) {
       throw new ProtocolException(Fault.BAD_BODY, what + " is not valid JSON" + place(e), e);
     }

@@ -1,4 +1,4 @@
-package io.escrowmq.server.settings;
+package io.escrowmq.json.reader;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ public final class Spelling {
   }
 
   /** The same for long names, in which more letters may be wrong. */
-  static Optional<String> nearest(String given, Collection<String> known, int mostWrong) {
+  public static Optional<String> nearest(String given, Collection<String> known, int mostWrong) {
     String wanted = given.toLowerCase(Locale.ROOT);
     ToIntFunction<String> distance = name -> distance(wanted, name.toLowerCase(Locale.ROOT));
     return known.stream()
@@ -26,7 +26,7 @@ public final class Spelling {
   }
 
   /** Edits (insert, delete, replace) that lead from one text to the other. */
-  static int distance(String from, String to) {
+  public static int distance(String from, String to) {
     int[] previous = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {
       previous[j] = j;

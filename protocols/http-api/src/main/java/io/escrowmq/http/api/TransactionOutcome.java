@@ -1,6 +1,7 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.http.api;
 
-import io.escrowmq.server.rest.TransactionView.ProposalView;
+import io.escrowmq.http.api.TransactionView.ProposalView;
+import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import org.jspecify.annotations.Nullable;
 

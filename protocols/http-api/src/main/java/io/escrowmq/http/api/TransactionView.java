@@ -1,4 +1,4 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.http.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param offset of the visible message
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-record TransactionView(
+public record TransactionView(
     String handle,
     TransactionEntry.State state,
     String producerGroup,
@@ -34,7 +34,7 @@ record TransactionView(
 
   /** What an undecided one waits for. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record OpenView(
+  public record OpenView(
       String sender,
       @Nullable Instant nextCheckAt,
       @Nullable String lastAsked,
@@ -42,12 +42,12 @@ record TransactionView(
       @Nullable String parked) {}
 
   /** Who decided, how and when. */
-  record DecidedView(
+  public record DecidedView(
       TransactionEntry.Decision decision, String by, String identity, String reason, Instant at) {}
 
   /** A record of the audit trail. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record EventView(
+  public record EventView(
       long auditOffset,
       String event,
       Instant at,
@@ -63,7 +63,7 @@ record TransactionView(
       @Nullable String recorded,
       @Nullable String requested) {
 
-    static EventView of(AuditEvent it) {
+    public static EventView of(AuditEvent it) {
       return new EventView(
           it.auditOffset(),
           it.event(),
@@ -87,7 +87,7 @@ record TransactionView(
   }
 
   /** What waits for a second operator. */
-  record ProposalView(
+  public record ProposalView(
       String handle,
       TransactionEntry.Decision decision,
       String operator,
@@ -95,7 +95,7 @@ record TransactionView(
       Instant at,
       Instant until) {
 
-    static ProposalView of(Proposal it) {
+    public static ProposalView of(Proposal it) {
       return new ProposalView(
           it.handle(),
           it.decision(),
@@ -106,11 +106,11 @@ record TransactionView(
     }
   }
 
-  static TransactionView of(TransactionEntry it) {
+  public static TransactionView of(TransactionEntry it) {
     return of(it, null);
   }
 
-  static TransactionView of(TransactionEntry it, @Nullable List<String> keys) {
+  public static TransactionView of(TransactionEntry it, @Nullable List<String> keys) {
     return new TransactionView(
         it.handle(),
         it.state(),
@@ -147,18 +147,18 @@ record TransactionView(
   }
 
   /** The moment, or null for 0 and -1, which say that there is none. */
-  static @Nullable Instant instant(long ms) {
+  public static @Nullable Instant instant(long ms) {
     return ms <= 0 ? null : Instant.ofEpochMilli(ms);
   }
 
   /** The topic in {@code topic-number}. */
-  static String topicOf(String queue) {
+  public static String topicOf(String queue) {
     int end = queue.lastIndexOf('-');
     return end < 0 ? "" : queue.substring(0, end);
   }
 
   /** The number in {@code topic-number}. */
-  static @Nullable Integer numberOf(String queue) {
+  public static @Nullable Integer numberOf(String queue) {
     int end = queue.lastIndexOf('-');
     return end < 0 ? null : Integer.valueOf(queue.substring(end + 1));
   }

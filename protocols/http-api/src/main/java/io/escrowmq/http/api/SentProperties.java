@@ -1,4 +1,4 @@
-package io.escrowmq.server.rest;
+package io.escrowmq.http.api;
 
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
@@ -20,7 +20,7 @@ public final class SentProperties {
     Map<String, String> own = new TreeMap<>();
     named.forEach((name, value) -> {
       if (value == null) {
-        throw ApiException.invalid(
+        throw HttpProblemException.invalid(
             "The property '" + name + "' has no value", "Give it a text, or leave it out.");
       }
       own.put(name, value);

@@ -1,0 +1,76 @@
+package io.escrowmq.http.api;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import io.escrowmq.spi.protocol.messages.PlainMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message to add.
+ *
+ * @param sequence the caller's number of the message, 0 to 1023
+ * @param keys a list, or one string with keys separated by blanks
+ * @param tags another name for {@code tag}
+ * @param body text; or {@code bodyBase64}, for bytes
+ * @param deliverAt earliest visibility, in milliseconds since the epoch or as an ISO-8601 string
+ * @param delayMs time until the earliest visibility; excludes {@code deliverAt}
+ */
+public record AddMessageRequest(
+    @Nullable String group,
+    @Nullable Integer sequence,
+    @Nullable String topic,
+    @Nullable String orderingKey,
+    @JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY) @Nullable List<String> keys,
+    @Nullable String tag,
+    @Nullable String tags,
+    @Nullable Map<String, @Nullable String> properties,
+    @Nullable String body,
+    @Nullable String bodyBase64,
+    @Nullable Object deliverAt,
+    @Nullable Long delayMs) {
+
+  /** Validates the fields, and returns the message that they describe. */
+  PlainMessage message(long nowMs) {
+    long delay = Objects.requireNonNullElse(delayMs, 0L);
+    if (delay < 0 || delay > MessageFields.MAX_DELAY_MS) {
+      throw HttpProblemException.invalid(
+          "'delayMs' must be 0 to " + MessageFields.MAX_DELAY_MS + ", not " + delay,
+          JsonRequests.HINT);
+    }
+    List<String> allKeys = Objects.requireNonNullElse(keys, List.of());
+    if (allKeys.stream().anyMatch(Objects::isNull)) {
+      throw JsonRequests.malformed("The member 'keys' contains null", JsonRequests.HINT);
+    }
+    PlainMessage message =
+        new PlainMessage(
+            JsonRequests.required("topic", topic),
+            MessageFields.body(text("body", body), Optional.ofNullable(bodyBase64)),
+            MessageFields.tag(text("tag", tag), text("tags", tags)),
+            JsonRequests.required("keys", allKeys),
+            "",
+            MessageFields.deliverAtMs(deliveryTime(), delay, nowMs),
+            Map.of());
+    JsonRequests.requireUnicode("properties", properties);
+    PlainMessage whole = SentProperties.in(message, properties);
+    return text("orderingKey", orderingKey)
+        .filter(it -> !it.isEmpty())
+        .map(whole::withOrderingKey)
+        .orElse(whole);
+  }
+
+  private static Optional<String> text(String name, @Nullable String value) {
+    JsonRequests.requireUnicode(name, value);
+    return Optional.ofNullable(value);
+  }
+
+  /** An empty string means that the member is absent, and a negative number means at once. */
+  private Optional<String> deliveryTime() {
+    String text = String.valueOf(deliverAt).strip();
+    return text.isEmpty() || text.equals("null")
+        ? Optional.empty()
+        : Optional.of(text.replaceFirst("^(-\\d+$|\\+(?=\\d+$))", "0"));
+  }
+}

@@ -1,0 +1,61 @@
+package io.escrowmq.http.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.spi.protocol.http.Undecided;
+
+/** Refuses an HTTP request. Both ports send the refusal as problem+json (RFC 9457). */
+public class HttpProblemException extends RuntimeException {
+
+  private static final long serialVersionUID = 1L;
+
+  private final int statusCode;
+  private final String code;
+  private final String hint;
+
+  /**
+   * A refusal.
+   *
+   * @param code stable, for programs
+   * @param message what happened and why
+   * @param hint what to do next
+   */
+  public HttpProblemException(int statusCode, String code, String message, String hint) {
+    super(message, null, false, false);
+    this.statusCode = statusCode;
+    this.code = code;
+    this.hint = hint;
+  }
+
+  /** Refuses a decision that conflicts with the transaction's state. */
+  HttpProblemException(Undecided why) {
+    this(409, why.code(), why.detail(), why.hint());
+  }
+
+  /** Refuses a parameter, a member or a header with an invalid value. */
+  public static HttpProblemException invalid(String message, String hint) {
+    return new HttpProblemException(400, "INVALID_PARAMETER", message, hint);
+  }
+
+  /** Refuses a request that lacks a member or a parameter. */
+  public static HttpProblemException missing(String name) {
+    return invalid("The request has no '" + name + "'", JsonRequests.HINT);
+  }
+
+  public int statusCode() {
+    return statusCode;
+  }
+
+  public String code() {
+    return code;
+  }
+
+  /** The message, without unpaired surrogates that it may quote from the request. */
+  public String detail() {
+    return new String(String.valueOf(getMessage()).getBytes(UTF_8), UTF_8);
+  }
+
+  public String hint() {
+    return hint;
+  }
+}

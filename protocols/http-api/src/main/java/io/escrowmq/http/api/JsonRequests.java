@@ -1,0 +1,121 @@
+package io.escrowmq.http.api;
+
+import io.escrowmq.json.reader.Spelling;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.exc.PropertyBindingException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Binds request bodies to records, and describes binding errors to the client. Stateless. */
+public final class JsonRequests {
+
+  /** The hint for a malformed request. */
+  public static final String HINT =
+      "See docs/http.md and docs/operating/rest.md, or GET /api/v1/openapi.json of the REST API.";
+
+  /** Each becomes an object: many short ones would take some fifty times the body's memory. */
+  private static final long MAX_TOKENS = 1_000_000;
+
+  /** Reads by the same rules as the mapper that Spring configures for the REST API. */
+  public static final JsonMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+                  .build())
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+          .build();
+
+  private JsonRequests() {}
+
+  /** Binds a request body, or throws an {@link HttpProblemException}. */
+  public static <T> T read(byte[] body, Class<T> type) {
+    try {
+      return Optional.ofNullable(MAPPER.readValue(body, type)).orElseThrow(() -> refusal(null));
+    } catch (JacksonException e) {
+      throw refusal(e);
+    }
+  }
+
+  /** The refusal for a body that could not be bound; the cause is null for an absent body. */
+  public static HttpProblemException refusal(@Nullable JacksonException cause) {
+    return switch (cause) {
+      case PropertyBindingException unknown -> unknownMember(unknown);
+      case null -> wrongType(List.of());
+      case DatabindException _, InputCoercionException _ -> wrongType(cause.getPath());
+      default -> malformed("The request body is not valid JSON", HINT);
+    };
+  }
+
+  private static HttpProblemException unknownMember(PropertyBindingException e) {
+    List<String> known =
+        e.getKnownPropertyIds() == null
+            ? List.of()
+            : e.getKnownPropertyIds().stream().map(String::valueOf).sorted().toList();
+    return malformed(
+        "The request has a member '" + e.getPropertyName() + "' that means nothing here",
+        Spelling.nearest(e.getPropertyName(), known)
+            .map(nearest -> "Did you mean '" + nearest + "'?")
+            .orElseGet(() -> "There are: " + String.join(", ", known) + "."));
+  }
+
+  private static HttpProblemException wrongType(List<JacksonException.Reference> references) {
+    String path =
+        references.stream()
+            .map(it -> it.getPropertyName() == null ? "" + it.getIndex() : it.getPropertyName())
+            .collect(Collectors.joining("."));
+    return malformed(
+        (path.isEmpty() ? "The request" : "The member '" + path + "'")
+            + " has a value of another kind than it needs",
+        HINT);
+  }
+
+  /** Refuses a request whose body has the wrong structure. */
+  public static HttpProblemException malformed(String message, String hint) {
+    return new HttpProblemException(400, "INVALID_REQUEST", message, hint);
+  }
+
+  /** Returns a member that must be present. */
+  static <T> T required(String name, @Nullable T value) {
+    if (value == null) {
+      throw HttpProblemException.missing(name);
+    }
+    requireUnicode(name, value);
+    return value;
+  }
+
+  /**
+   * Refuses unpaired surrogates in a string, list or map. UTF-8 would replace them with question
+   * marks, so that different keys would become equal.
+   */
+  public static void requireUnicode(String name, @Nullable Object value) {
+    switch (value) {
+      case String text when hasUnpairedSurrogate(text) ->
+          throw malformed(
+              "The member '" + name + "' has half a character (a surrogate without the other one)",
+              "Send bytes that are no text as Base64.");
+      case List<?> list -> list.forEach(element -> requireUnicode(name, element));
+      case Map<?, ?> map ->
+          map.forEach((key, element) -> {
+            requireUnicode(name, key);
+            requireUnicode(String.valueOf(key), element);
+          });
+      case null, default -> {}
+    }
+  }
+
+  private static boolean hasUnpairedSurrogate(String text) {
+    return text.codePoints()
+        .anyMatch(it -> it >= Character.MIN_SURROGATE && it <= Character.MAX_SURROGATE);
+  }
+}

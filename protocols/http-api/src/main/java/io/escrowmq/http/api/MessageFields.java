@@ -1,0 +1,68 @@
+package io.escrowmq.http.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Optional;
+
+/** Interprets the fields that describe a message in a request, on any route. Stateless. */
+public final class MessageFields {
+
+  /** The upper bound of {@code delayMs}. */
+  public static final long MAX_DELAY_MS = Duration.ofDays(366).toMillis();
+
+  private MessageFields() {}
+
+  /** The tag, which a request may call {@code tag} or {@code tags}; empty for none. */
+  public static String tag(Optional<String> tag, Optional<String> tags) {
+    if (tag.isPresent() && tags.isPresent()) {
+      throw exclusive("tag", "tags");
+    }
+    return tag.or(() -> tags).orElse("");
+  }
+
+  /** The body, from exactly one of {@code body} and {@code bodyBase64}. */
+  public static ByteBuffer body(Optional<String> text, Optional<String> base64) {
+    if (text.isPresent() && base64.isPresent()) {
+      throw exclusive("body", "bodyBase64");
+    }
+    if (base64.isEmpty()) {
+      return ByteBuffer.wrap(
+          text.orElseThrow(() -> HttpProblemException.missing("body")).getBytes(UTF_8));
+    }
+    try {
+      return ByteBuffer.wrap(Base64.getDecoder().decode(base64.get()));
+    } catch (IllegalArgumentException e) {
+      throw HttpProblemException.invalid("'bodyBase64' is not Base64", "Or send text as 'body'.");
+    }
+  }
+
+  /** Zero for at once. */
+  public static long deliverAtMs(Optional<String> at, long delayMs, long nowMs) {
+    if (at.isEmpty()) {
+      return delayMs == 0 ? 0 : nowMs + delayMs;
+    }
+    if (delayMs != 0) {
+      throw exclusive("deliverAt", "delayMs");
+    }
+    String text = at.get();
+    try {
+      return !text.isEmpty() && text.chars().allMatch(it -> it >= '0' && it <= '9')
+          ? Long.parseLong(text)
+          : Instant.parse(text).toEpochMilli();
+    } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
+      throw HttpProblemException.invalid(
+          "'deliverAt' is no time: " + text,
+          "Write it like 2026-11-23T08:30:00Z, or in milliseconds since 1970.");
+    }
+  }
+
+  private static HttpProblemException exclusive(String name, String other) {
+    return HttpProblemException.invalid(
+        "'" + name + "' and '" + other + "' exclude each other", "Send one of them.");
+  }
+}

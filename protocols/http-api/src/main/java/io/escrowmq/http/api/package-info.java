@@ -1,0 +1,8 @@
+/**
+ * The transaction and check routes, which both the REST API and the HTTP protocol serve, with their
+ * requests, responses and errors. Start at {@link io.escrowmq.http.api.TransactionHandlers}.
+ */
+@NullMarked
+package io.escrowmq.http.api;
+
+import org.jspecify.annotations.NullMarked;
