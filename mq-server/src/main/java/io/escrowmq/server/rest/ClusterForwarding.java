@@ -4,15 +4,16 @@ import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.AnsweredBy.Who;
 import io.escrowmq.server.rest.Routes.Route;
-import io.escrowmq.server.rest.TopicController.TopicLoss;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
@@ -20,22 +21,14 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Where servers share a store, any server answers for any broker: a request with the parameter
@@ -54,11 +47,6 @@ final class ClusterForwarding extends OncePerRequestFilter {
           TransactionExport.TRAIL_COMPLETE,
           LeftOut.HEADER);
 
-  private static final String PREVIEW = "preview";
-  private static final String EXPECTED = "expected";
-  private static final String CURSOR = "cursor";
-  private static final JsonMapper JSON = new JsonMapper();
-
   private final NodeLifecycle lifecycle;
   private final PeerConnection peers;
   private final PassedOn passedOn;
@@ -70,38 +58,6 @@ final class ClusterForwarding extends OncePerRequestFilter {
     this.peers = peers;
     this.passedOn = passedOn;
     this.routes = routes;
-  }
-
-  /** What a broker answered. */
-  record Answer(int status, String type, String body) {
-
-    static Answer of(ApiException e) {
-      return new Answer(e.status().value(), ApiException.TYPE, e.json());
-    }
-
-    Answer with(String otherBody) {
-      return new Answer(status, type, otherBody);
-    }
-
-    boolean ok() {
-      return status / 100 == 2;
-    }
-
-    /** A member of a problem; all of another answer. */
-    String text(String member) {
-      try {
-        return JSON.readTree(body).path(member).asString(body);
-      } catch (JacksonException e) {
-        return body;
-      }
-    }
-
-    /** Whether the broker is now as the request wants it, be it that it was so before. */
-    boolean asWished(String method) {
-      return ok()
-          || (method.equals("POST") && status == HttpStatus.CONFLICT.value())
-          || (method.equals("DELETE") && status == HttpStatus.NOT_FOUND.value());
-    }
   }
 
   @Override
@@ -137,27 +93,17 @@ final class ClusterForwarding extends OncePerRequestFilter {
     if (route.answeredBy() == Who.THIS_SERVER_FOR_ALL) {
       chain.doFilter(request, response);
     } else if (route.answeredBy() == Who.EACH_BROKER) {
-      everywhere(cluster, request, response);
+      write(
+          response,
+          scatter(cluster, route.merge().orElse(MergeFunction.ReplicatedChange.class), request));
     } else if (route.answeredBy() == Who.ANY_BROKER) {
       String first = cluster.brokers().iterator().next();
       write(response, ask(cluster, first, request, new byte[0]));
     } else if (cluster.brokers().size() == 1) {
       String only = cluster.brokers().iterator().next();
       one(cluster, only, route, new WithParameter(request, Doors.BROKER, only), response, chain);
-    } else if (StreamsEverywhere.covers(request.getMethod(), request.getRequestURI())) {
-      StreamsEverywhere all =
-          new StreamsEverywhere(
-              cluster.brokers(), (name, body) -> ask(cluster, name, request, body));
-      byte[] body = request.getInputStream().readAllBytes();
-      write(response, all.answer(request.getMethod(), request.getRequestURI(), body));
-    } else if (TransactionsEverywhere.covers(request.getMethod(), request.getRequestURI())) {
-      TransactionsEverywhere all =
-          new TransactionsEverywhere(
-              cluster.brokers(),
-              (name, cursor, body) ->
-                  ask(cluster, name, new WithParameter(request, CURSOR, cursor), body));
-      byte[] body = request.getInputStream().readAllBytes();
-      write(response, all.answer(request.getRequestURI(), request.getParameter(CURSOR), body));
+    } else if (route.merge().isPresent()) {
+      write(response, scatter(cluster, route.merge().get(), request));
     } else {
       throw new ApiException(
           HttpStatus.BAD_REQUEST,
@@ -213,87 +159,41 @@ final class ClusterForwarding extends OncePerRequestFilter {
     }
   }
 
-  private void everywhere(
-      EscrowCluster cluster, HttpServletRequest request, HttpServletResponse response)
+  /** Runs a merge function. HEAD is forwarded as GET, because merging needs the bodies. */
+  private BrokerResponse scatter(
+      EscrowCluster cluster, Class<? extends MergeFunction> function, HttpServletRequest original)
       throws IOException {
-    byte[] body = request.getInputStream().readAllBytes();
-    boolean preview = Boolean.parseBoolean(request.getParameter(PREVIEW));
-    if (preview || request.getParameter(EXPECTED) != null) {
-      Map<String, Answer> previews =
-          all(cluster, new WithParameter(request, PREVIEW, Boolean.toString(true)), body);
-      Answer loss = lossOfAll(request.getMethod(), previews.values());
-      if (preview || !loss.ok()) {
-        write(response, loss);
-        return;
-      }
-      TopicLoss known = JSON.readValue(loss.body(), TopicLoss.class);
-      Expected.require(Expected.parse(request.getParameter(EXPECTED)), known);
-    }
-    write(response, together(request.getMethod(), all(cluster, request, body)));
+    HttpServletRequest request =
+        new HttpServletRequestWrapper(original) {
+          @Override
+          public String getMethod() {
+            return super.getMethod().equals("HEAD") ? "GET" : super.getMethod();
+          }
+        };
+    ScatterGather.BrokerTransport transport =
+        (broker, parameters, body) -> {
+          HttpServletRequest changed = request;
+          for (Map.Entry<String, String> parameter : parameters.entrySet()) {
+            changed = new WithParameter(changed, parameter.getKey(), parameter.getValue());
+          }
+          return ask(cluster, broker, changed, body);
+        };
+    ByteBuffer content = ByteBuffer.wrap(request.getInputStream().readAllBytes());
+    return new ScatterGather(
+            cluster.brokers(), request.getMethod(), request::getParameter, content, transport)
+        .run(function);
   }
 
-  /** What all brokers together would lose, or why one of them does not say it. */
-  private static Answer lossOfAll(String method, Collection<Answer> previews) {
-    Optional<Answer> refusal = previews.stream().filter(it -> !it.asWished(method)).findFirst();
-    List<TopicLoss> losses =
-        previews.stream()
-            .filter(Answer::ok)
-            .map(it -> JSON.readValue(it.body(), TopicLoss.class))
-            .toList();
-    if (refusal.isPresent() || losses.isEmpty()) {
-      return refusal.orElseGet(() -> previews.iterator().next());
-    }
-    String sum = JSON.writeValueAsString(TopicLoss.ofAll(losses));
-    return new Answer(HttpStatus.OK.value(), MediaType.APPLICATION_JSON_VALUE, sum);
-  }
-
-  private Map<String, Answer> all(EscrowCluster cluster, HttpServletRequest request, byte[] body)
-      throws IOException {
-    Map<String, Answer> answers = new LinkedHashMap<>();
-    for (String broker : cluster.brokers()) {
-      answers.put(broker, ask(cluster, broker, request, body));
-    }
-    return answers;
-  }
-
-  /** A refusal is worth more attention than a success, and that more than "exists already". */
-  private static Answer together(String method, Map<String, Answer> answers) {
-    Map<String, Answer> refused = new LinkedHashMap<>(answers);
-    refused.values().removeIf(answer -> answer.asWished(method));
-    Answer first = answers.values().iterator().next();
-    if (refused.isEmpty()) {
-      return answers.values().stream().filter(Answer::ok).findFirst().orElse(first);
-    }
-    Answer worst = Collections.max(refused.values(), Comparator.comparingInt(Answer::status));
-    if (refused.size() == answers.size()
-        && refused.values().stream().allMatch(it -> it.status() == worst.status())) {
-      return worst;
-    }
-    List<String> done = answers.keySet().stream().filter(it -> !refused.containsKey(it)).toList();
-    String detail =
-        refused.entrySet().stream()
-            .map(it -> "broker " + it.getKey() + " refused: " + it.getValue().text("detail"))
-            .collect(Collectors.joining("; "));
-    return Answer.of(
-        new ApiException(
-            HttpStatus.valueOf(worst.status()),
-            worst.text("code"),
-            (done.isEmpty() ? "Done nowhere: " : "Done by " + String.join(", ", done) + " only: ")
-                + detail,
-            worst.text("hint")
-                + " Then repeat the request: who has done it already does it no second time."));
-  }
-
-  private Answer ask(EscrowCluster cluster, String broker, HttpServletRequest request, byte[] body)
-      throws IOException {
+  private BrokerResponse ask(
+      EscrowCluster cluster, String broker, HttpServletRequest request, byte[] body) {
     try {
       HttpResponse<String> answer = send(cluster, broker, request, body, BodyHandlers.ofString());
-      return new Answer(
+      return new BrokerResponse(
           answer.statusCode(),
           answer.headers().firstValue("Content-Type").orElse("application/json"),
           answer.body());
     } catch (ApiException e) {
-      return Answer.of(e);
+      return BrokerResponse.of(e);
     }
   }
 
@@ -302,8 +202,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
       String broker,
       HttpServletRequest request,
       byte[] body,
-      BodyHandler<T> reader)
-      throws IOException {
+      BodyHandler<T> reader) {
     if (!cluster.brokers().contains(broker)) {
       throw ApiException.notFound(
           "BROKER_NOT_FOUND",
@@ -330,7 +229,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
           "Ask again in some seconds: another server takes its brokers over if it is gone.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
+      throw new UncheckedIOException(new IOException("interrupted", e));
     }
   }
 
@@ -370,7 +269,8 @@ final class ClusterForwarding extends OncePerRequestFilter {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
-  private static void write(HttpServletResponse response, Answer answer) throws IOException {
+  private static void write(HttpServletResponse response, BrokerResponse answer)
+      throws IOException {
     response.setStatus(answer.status());
     response.setContentType(answer.type());
     response.getOutputStream().write(answer.body().getBytes(StandardCharsets.UTF_8));

@@ -23,15 +23,16 @@ import org.springframework.web.util.ServletRequestPathUtils;
 @Component
 record Routes(ObjectProvider<RequestMappingHandlerMapping> mappings) {
 
-  private static final Route ELSE = new Route(Who.THIS_SERVER, false);
+  private static final Route ELSE = new Route(Who.THIS_SERVER, false, Optional.empty());
 
   /**
    * A route of the REST API.
    *
    * @param answeredBy who answers it
    * @param open whether the answer is written bit by bit, and can have any length
+   * @param merge the function that the route declares with {@link MergedBy}
    */
-  record Route(Who answeredBy, boolean open) {
+  record Route(Who answeredBy, boolean open, Optional<Class<? extends MergeFunction>> merge) {
 
     static Route of(HandlerMethod handler) {
       AnsweredBy who = handler.getMethodAnnotation(AnsweredBy.class);
@@ -40,7 +41,10 @@ record Routes(ObjectProvider<RequestMappingHandlerMapping> mappings) {
           handler.isVoid()
               && Arrays.asList(handler.getMethod().getParameterTypes())
                   .contains(HttpServletResponse.class);
-      return new Route(who == null ? Who.ONE_BROKER : who.value(), open);
+      return new Route(
+          who == null ? Who.ONE_BROKER : who.value(),
+          open,
+          Optional.ofNullable(handler.getMethodAnnotation(MergedBy.class)).map(MergedBy::value));
     }
   }
 

@@ -24,11 +24,11 @@ import org.springframework.web.bind.annotation.RestController;
 
 /**
  * Stream applications, and what operators do about them. Each broker answers for its own part;
- * {@link StreamsEverywhere} asks all of them.
+ * {@link StreamResponses} merges the parts.
  */
 @RestController
 @Needs(Role.LOOK)
-@RequestMapping(StreamsEverywhere.ROOT)
+@RequestMapping("/api/v1/streams")
 record StreamController(Doors doors, RestCaller caller) {
 
   /**
@@ -92,6 +92,7 @@ record StreamController(Doors doors, RestCaller caller) {
    * Stream applications: whether each keeps up. Without {@code broker}, of all brokers together.
    */
   @GetMapping
+  @MergedBy(StreamResponses.ListMerge.class)
   Applications list() {
     List<StreamPart> parts = StreamPart.all(doors.current(), TimeSource.system().nowMs());
     return new Applications(parts.stream().map(StreamPart::summary).toList(), List.of());
@@ -101,6 +102,7 @@ record StreamController(Doors doors, RestCaller caller) {
    * A stream application with its steps and tasks. Without {@code broker}, of all brokers together.
    */
   @GetMapping("/{name}")
+  @MergedBy(StreamResponses.DetailsMerge.class)
   StreamDetails show(@PathVariable String name) {
     return part(name).details();
   }
@@ -111,6 +113,7 @@ record StreamController(Doors doors, RestCaller caller) {
    */
   @Needs(Role.OPERATE)
   @PostMapping("/{name}/resume")
+  @MergedBy(StreamResponses.ResumeMerge.class)
   Resumed resume(@PathVariable String name, @RequestBody Resume wish) {
     StreamPart part = part(name);
     String task = task(name, part, wish);
@@ -148,7 +151,7 @@ record StreamController(Doors doors, RestCaller caller) {
     }
     if (task != null && !part.has(task)) {
       throw ApiException.notFound(
-          StreamsEverywhere.TASK_NOT_FOUND,
+          StreamResponses.TASK_NOT_FOUND,
           "Stream application %s has no task '%s' on %s"
               .formatted(name, task, part.share().broker()),
           "Tasks have names like payments@3 and @3. List them with './mq streams show "
@@ -165,6 +168,7 @@ record StreamController(Doors doors, RestCaller caller) {
    */
   @Needs(Role.OPERATE)
   @PostMapping("/{name}/reset")
+  @MergedBy(StreamResponses.ResetMerge.class)
   Forgotten reset(@PathVariable String name, @RequestBody Reset wish) {
     StreamSummary part = part(name).summary();
     if (!part.instances().isEmpty()) {
@@ -188,7 +192,7 @@ record StreamController(Doors doors, RestCaller caller) {
 
   private static ApiException notFound(String name) {
     return ApiException.notFound(
-        StreamsEverywhere.NOT_FOUND,
+        StreamResponses.NOT_FOUND,
         "There is no stream application " + name,
         "List them with './mq streams list'; one exists from its first start until it is reset.");
   }

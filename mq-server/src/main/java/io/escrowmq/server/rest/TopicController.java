@@ -303,6 +303,7 @@ final class TopicController {
   @Needs(Role.OPERATE)
   @PutMapping("/{name}")
   @AnsweredBy(AnsweredBy.Who.EACH_BROKER)
+  @MergedBy(TopicChangeMerge.class)
   ResponseEntity<TopicAnswer> put(
       @PathVariable String name, Care care, @RequestBody TopicWish wish) {
     Optional<TopicConfig> before = find(name);
@@ -372,6 +373,7 @@ final class TopicController {
   @Needs(Role.OPERATE)
   @DeleteMapping("/{name}")
   @AnsweredBy(AnsweredBy.Who.EACH_BROKER)
+  @MergedBy(TopicChangeMerge.class)
   ResponseEntity<TopicLoss> delete(@PathVariable String name, Care care) {
     TopicConfig topic = existing(name);
     if (care.only()) {

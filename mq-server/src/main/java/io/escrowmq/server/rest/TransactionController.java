@@ -151,6 +151,7 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   /** Transactions: parked ones, then held ones, then decided ones, newest first. */
   @GetMapping
+  @MergedBy(MergeFunction.ConcatenatedPages.class)
   TransactionPage list(Question question) {
     TransactionFilter filter = question.filter();
     int limit = question.limit() == null ? DEFAULT_LIMIT : question.limit();
@@ -183,6 +184,7 @@ record TransactionController(Doors doors, RestCaller caller) {
    *     contents, as 100 of them do, and fewer if they are long
    */
   @GetMapping("/{handle}")
+  @MergedBy(MergeFunction.FirstMatch.class)
   Details show(
       @PathVariable String handle, @RequestParam(required = false) @Nullable Integer from) {
     TransactionDesk.Details found =
@@ -204,6 +206,7 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   /** Requests for the other decision than the recorded one, newest first. */
   @GetMapping("/conflicts")
+  @MergedBy(MergeFunction.ConcatenatedPages.class)
   Events conflicts(Stretch stretch) {
     TransactionDesk.Trail trail =
         desk()
@@ -224,6 +227,7 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   /** Decisions by hand that wait for a second operator. */
   @GetMapping("/proposals")
+  @MergedBy(MergeFunction.ConcatenatedPages.class)
   Proposals proposals() {
     return new Proposals(desk().proposals().stream().map(ProposalView::of).toList());
   }
@@ -231,6 +235,7 @@ record TransactionController(Doors doors, RestCaller caller) {
   /** Decides by hand; where the four-eyes rule is on, proposes or confirms. */
   @Needs(Role.SETTLE)
   @PostMapping("/{handle}/decision")
+  @MergedBy(MergeFunction.FirstMatch.class)
   ResponseEntity<TransactionOutcome> decide(@PathVariable String handle, @RequestBody Wish wish) {
     TransactionEntry.Decision decision = DecisionByHand.decision(wish.decision());
     TransactionOutcome outcome = byHand(wish).decide(handle, decision);
@@ -241,6 +246,7 @@ record TransactionController(Doors doors, RestCaller caller) {
   /** Lets producers be asked about a parked transaction again. */
   @Needs(Role.SETTLE)
   @PostMapping("/{handle}/rearm")
+  @MergedBy(MergeFunction.FirstMatch.class)
   TransactionOutcome rearm(@PathVariable String handle, @RequestBody Wish wish) {
     return byHand(wish).rearm(handle);
   }
@@ -248,6 +254,7 @@ record TransactionController(Doors doors, RestCaller caller) {
   /** Takes back what was proposed about a transaction. */
   @Needs(Role.SETTLE)
   @PostMapping("/{handle}/withdraw")
+  @MergedBy(MergeFunction.FirstMatch.class)
   TransactionOutcome withdraw(@PathVariable String handle, @RequestBody Wish wish) {
     DecisionByHand hand = byHand(wish);
     if (!hand.desk().withdraw(handle, hand.operator(), hand.reason())) {

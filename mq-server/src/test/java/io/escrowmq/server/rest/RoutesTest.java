@@ -6,9 +6,12 @@ import io.escrowmq.server.rest.AnsweredBy.Who;
 import io.escrowmq.server.rest.Routes.Route;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.core.type.filter.AnnotationTypeFilter;
@@ -90,9 +93,38 @@ final class RoutesTest {
             "PUT /api/v1/users/{name}/rights EACH_BROKER");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "GET, transactions, ConcatenatedPages",
+    "GET, transactions/conflicts, ConcatenatedPages",
+    "GET, transactions/proposals, ConcatenatedPages",
+    "GET, transactions/x, FirstMatch",
+    "POST, transactions/x/decision, FirstMatch",
+    "POST, transactions/x/rearm, FirstMatch",
+    "POST, transactions/x/withdraw, FirstMatch",
+    "POST, transactions/decisions, DecisionsMerge",
+    "GET, sagas, ConcatenatedPages",
+    "GET, sagas/x, FirstMatch",
+    "POST, sagas/x/retry, FirstMatch",
+    "POST, sagas/x/turn-back, FirstMatch",
+    "POST, sagas/x/answer, FirstMatch",
+    "POST, sagas/x/withdraw, FirstMatch",
+    "GET, streams, ListMerge",
+    "GET, streams/x, DetailsMerge",
+    "POST, streams/x/resume, ResumeMerge",
+    "POST, streams/x/reset, ResetMerge",
+    "PUT, topics/x, TopicChangeMerge",
+    "DELETE, topics/x, TopicChangeMerge",
+  })
+  void theseRoutesMergeTheResponsesOfAllBrokers(String method, String path, String function) {
+    assertThat(route(method, "/api/v1/" + path).merge().map(Class::getSimpleName))
+        .contains(function);
+  }
+
   @Test
   void aRequestIsKnownByItsRoute() {
-    assertThat(route("GET", "/api/v1/topics/orders")).isEqualTo(new Route(Who.ONE_BROKER, false));
+    assertThat(route("GET", "/api/v1/topics/orders"))
+        .isEqualTo(new Route(Who.ONE_BROKER, false, Optional.empty()));
     assertThat(route("DELETE", "/api/v1/topics/orders").answeredBy()).isEqualTo(Who.EACH_BROKER);
     assertThat(route("GET", "/actuator/health").answeredBy()).isEqualTo(Who.THIS_SERVER);
   }

@@ -3,8 +3,7 @@ package io.escrowmq.server.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.server.rest.ClusterForwarding.Answer;
-import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -13,54 +12,64 @@ import org.springframework.http.HttpStatus;
 
 /** What brokers that are silent or refuse mean for the others. */
 final class StreamsEverywhereTest {
-  private static final Answer SILENT =
-      Answer.of(
+  private static final BrokerResponse SILENT =
+      BrokerResponse.of(
           new ApiException(
               HttpStatus.SERVICE_UNAVAILABLE, "NOT_SERVING", "nobody serves it", "Wait."));
-  private static final Answer UNKNOWN =
-      Answer.of(ApiException.notFound(StreamsEverywhere.NOT_FOUND, "no such", ""));
-  private static final Answer RUNS =
-      Answer.of(ApiException.conflict("STREAM_RUNS", "it runs", "Stop it."));
+  private static final BrokerResponse UNKNOWN =
+      BrokerResponse.of(ApiException.notFound(StreamResponses.NOT_FOUND, "no such", ""));
+  private static final BrokerResponse RUNS =
+      BrokerResponse.of(ApiException.conflict("STREAM_RUNS", "it runs", "Stop it."));
 
   /** The brokers that were asked to change something, in order. */
   private final List<String> changed = new ArrayList<>();
 
   /** {@code brokers} answer by their name, and by whether it is a preview. */
-  private Answer post(String what, String wish, BiFunction<String, Boolean, Answer> brokers)
-      throws IOException {
-    return new StreamsEverywhere(
+  private BrokerResponse post(
+      String what, String wish, BiFunction<String, Boolean, BrokerResponse> brokers) {
+    return new ScatterGather(
             List.of("a", "b", "c"),
-            (broker, body) -> {
+            "POST",
+            _ -> null,
+            ByteBuffer.wrap(wish.getBytes(UTF_8)),
+            (broker, _, body) -> {
               boolean preview = new String(body, UTF_8).contains("\"preview\":true");
               if (!preview) {
                 changed.add(broker);
               }
               return brokers.apply(broker, preview);
             })
-        .answer("POST", StreamsEverywhere.ROOT + "/app/" + what, wish.getBytes(UTF_8));
+        .run(
+            what.equals("reset")
+                ? StreamResponses.ResetMerge.class
+                : StreamResponses.ResumeMerge.class);
   }
 
-  private static Answer get(String path, Answer first, Answer second) throws IOException {
-    return new StreamsEverywhere(
-            List.of("a", "b"), (broker, _) -> broker.equals("a") ? first : second)
-        .answer("GET", StreamsEverywhere.ROOT + path, new byte[0]);
+  private static BrokerResponse get(String path, BrokerResponse first, BrokerResponse second) {
+    return new ScatterGather(
+            List.of("a", "b"),
+            "GET",
+            _ -> null,
+            ByteBuffer.allocate(0),
+            (broker, _, _) -> broker.equals("a") ? first : second)
+        .run(path.isEmpty() ? StreamResponses.ListMerge.class : StreamResponses.DetailsMerge.class);
   }
 
-  private static Answer ok(String json) {
-    return new Answer(200, "application/json", json.replace('\'', '"'));
+  private static BrokerResponse ok(String json) {
+    return new BrokerResponse(200, "application/json", json.replace('\'', '"'));
   }
 
-  private static Answer forgets(String broker) {
+  private static BrokerResponse forgets(String broker) {
     return ok("{'applied':false,'stateRows':2,'stateBytes':30,'brokers':['" + broker + "']}");
   }
 
-  private static Answer frees(String broker) {
+  private static BrokerResponse frees(String broker) {
     return ok("{'applied':false,'tasks':[{'name':'in@0','broker':'" + broker + "'}],'silent':[]}");
   }
 
   @Test
-  void nothingIsResetIfTheLastBrokerIsSilentOrHasAnInstance() throws IOException {
-    Answer silent =
+  void nothingIsResetIfTheLastBrokerIsSilentOrHasAnInstance() {
+    BrokerResponse silent =
         post("reset", "{}", (broker, _) -> broker.equals("c") ? SILENT : forgets(broker));
     assertThat(silent.status()).isEqualTo(503);
     assertThat(silent.text("detail")).contains("Nothing was reset", "broker c");
@@ -70,8 +79,9 @@ final class StreamsEverywhereTest {
   }
 
   @Test
-  void aServerWithoutTheRouteIsNotTakenForOneWithoutTheApplication() throws IOException {
-    Answer noRoute = Answer.of(ApiException.notFound("INVALID_REQUEST", "no such route", ""));
+  void aServerWithoutTheRouteIsNotTakenForOneWithoutTheApplication() {
+    BrokerResponse noRoute =
+        BrokerResponse.of(ApiException.notFound("INVALID_REQUEST", "no such route", ""));
     assertThat(
             post("reset", "{}", (broker, _) -> broker.equals("b") ? noRoute : forgets(broker))
                 .status())
@@ -80,8 +90,8 @@ final class StreamsEverywhereTest {
   }
 
   @Test
-  void aResetAddsUpWhatTheBrokersHadThatKnowIt() throws IOException {
-    Answer answer =
+  void aResetAddsUpWhatTheBrokersHadThatKnowIt() {
+    BrokerResponse answer =
         post("reset", "{}", (broker, _) -> broker.equals("a") ? UNKNOWN : forgets(broker));
     assertThat(answer)
         .isEqualTo(ok("{'applied':true,'stateRows':4,'stateBytes':60,'brokers':['b','c']}"));
@@ -89,8 +99,8 @@ final class StreamsEverywhereTest {
   }
 
   @Test
-  void aResetThatBreaksOffSaysHowFarItGot() throws IOException {
-    Answer answer =
+  void aResetThatBreaksOffSaysHowFarItGot() {
+    BrokerResponse answer =
         post(
             "reset",
             "{}",
@@ -101,15 +111,15 @@ final class StreamsEverywhereTest {
   }
 
   @Test
-  void aPreviewInQuotationMarksResetsNothing() throws IOException {
+  void aPreviewInQuotationMarksResetsNothing() {
     assertThat(post("reset", "{\"preview\":\"yes\"}", (broker, _) -> forgets(broker)).status())
         .isEqualTo(400);
     assertThat(changed).isEmpty();
   }
 
   @Test
-  void aSilentBrokerMayHaveTheTaskThatIsToBeSkippedButHindersNoRetry() throws IOException {
-    BiFunction<String, Boolean, Answer> brokers =
+  void aSilentBrokerMayHaveTheTaskThatIsToBeSkippedButHindersNoRetry() {
+    BiFunction<String, Boolean, BrokerResponse> brokers =
         (broker, _) -> broker.equals("a") ? frees(broker) : broker.equals("b") ? SILENT : UNKNOWN;
     assertThat(post("resume", "{\"task\":\"in@0\",\"skip\":true}", brokers).text("code"))
         .isEqualTo("BROKER_NEEDED");
@@ -121,14 +131,14 @@ final class StreamsEverywhereTest {
   }
 
   @Test
-  void anApplicationIsUnknownOnlyIfAllBrokersSaySo() throws IOException {
+  void anApplicationIsUnknownOnlyIfAllBrokersSaySo() {
     assertThat(get("/app", UNKNOWN, UNKNOWN)).isEqualTo(UNKNOWN);
     assertThat(get("/app", UNKNOWN, SILENT)).isEqualTo(SILENT);
   }
 
   @Test
-  void aListSaysWhatItLacksAndTakesNoSilentBrokerForAResetOne() throws IOException {
-    Answer part =
+  void aListSaysWhatItLacksAndTakesNoSilentBrokerForAResetOne() {
+    BrokerResponse part =
         ok(
             """
             {'applications':[{'name':'app','state':'RUNNING','instances':['i'],'parkedTasks':0,'lag':0,'retentionUsedPercent':0,

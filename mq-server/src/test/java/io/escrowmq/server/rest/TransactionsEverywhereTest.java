@@ -1,9 +1,10 @@
 package io.escrowmq.server.rest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.server.rest.ClusterForwarding.Answer;
-import java.nio.charset.StandardCharsets;
+import io.escrowmq.server.rest.decisions.DecisionsMerge;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Two brokers with a transaction each, and nobody says which one is meant. */
 final class TransactionsEverywhereTest {
 
-  private static final String ROOT = "/api/v1/transactions";
   private static final String A = "a".repeat(32);
   private static final String B = "b".repeat(32);
   private static final String NOBODY = "c".repeat(32);
@@ -27,64 +27,125 @@ final class TransactionsEverywhereTest {
 
   @Test
   void aListGoesOnFromBrokerToBroker() throws Exception {
-    TransactionsEverywhere all = brokers(TransactionsEverywhereTest::listed);
-    JsonNode first = json(all.answer(ROOT, null, new byte[0]));
+    ScatterGather.BrokerTransport all = brokers(TransactionsEverywhereTest::listed);
+    JsonNode first = json(run(all, MergeFunction.ConcatenatedPages.class, null, ""));
     assertThat(first.at("/transactions/0/handle").asString()).isEqualTo(A);
     assertThat(first.at("/transactions/0/broker").asString()).isEqualTo("one");
     assertThat(first.path("complete").asBoolean()).isFalse();
-    JsonNode second = json(all.answer(ROOT, first.path("nextCursor").asString(), new byte[0]));
+    JsonNode second =
+        json(
+            run(
+                all,
+                MergeFunction.ConcatenatedPages.class,
+                first.path("nextCursor").asString(),
+                ""));
     assertThat(second.at("/transactions/0/handle").asString()).isEqualTo(B);
     assertThat(second.path("complete").asBoolean()).isTrue();
-    assertThat(all.answer(ROOT, "x", new byte[0]).status()).isEqualTo(400);
+    assertThat(run(all, MergeFunction.ConcatenatedPages.class, "x", "").status()).isEqualTo(400);
   }
 
   @Test
   void aHandleIsFoundWhereverItIs() throws Exception {
-    TransactionsEverywhere all =
-        brokers((broker, _) -> new Answer(broker.equals("two") ? 200 : 404, "json", broker));
-    assertThat(all.answer(ROOT + "/" + B + "/decision", null, new byte[0]).body()).isEqualTo("two");
+    ScatterGather.BrokerTransport all =
+        brokers(
+            (broker, _) -> new BrokerResponse(broker.equals("two") ? 200 : 404, "json", broker));
+    assertThat(run(all, MergeFunction.FirstMatch.class, null, "").body()).isEqualTo("two");
     assertThat(asked).containsExactly("one", "two");
-    TransactionsEverywhere silent =
-        brokers((broker, _) -> new Answer(broker.equals("two") ? 503 : 404, "json", broker));
-    assertThat(silent.answer(ROOT + "/" + B, null, new byte[0]).status())
+    ScatterGather.BrokerTransport silent =
+        brokers(
+            (broker, _) -> new BrokerResponse(broker.equals("two") ? 503 : 404, "json", broker));
+    assertThat(run(silent, MergeFunction.FirstMatch.class, null, "").status())
         .as("it may be where nobody answers")
         .isEqualTo(503);
   }
 
   @Test
   void eachBrokerDecidesWhatItHas() throws Exception {
-    TransactionsEverywhere all = brokers(TransactionsEverywhereTest::decided);
+    ScatterGather.BrokerTransport all = brokers(TransactionsEverywhereTest::decided);
     String wish =
         "{\"decision\":\"commit\",\"handles\":[\"%s\",\"%s\",\"%s\"]}".formatted(B, NOBODY, A);
-    JsonNode done =
-        json(all.answer(ROOT + "/decisions", null, wish.getBytes(StandardCharsets.UTF_8)));
+    JsonNode done = json(run(all, DecisionsMerge.class, null, wish));
     assertThat(done.path("count").asInt()).isEqualTo(2);
     assertThat(done.path("refused").size()).isEqualTo(1);
     assertThat(done.at("/refused/0/handle").asString()).isEqualTo(NOBODY);
     assertThat(done.path("complete").asBoolean()).isTrue();
   }
 
+  @Test
+  void aPreviewOfHandlesCombinesAllBrokers() {
+    ScatterGather.BrokerTransport all =
+        brokers((broker, _) ->
+            new BrokerResponse(
+                200,
+                "json",
+                "{\"applied\":false,\"count\":1,\"kinds\":[],\"handles\":[\"%s\"],\"complete\":true}"
+                    .formatted(HANDLES.get(broker))));
+    String request =
+        "{\"decision\":\"commit\",\"preview\":true,\"handles\":[\"%s\",\"%s\"]}".formatted(B, A);
+
+    assertThat(run(all, DecisionsMerge.class, null, request).body())
+        .isEqualTo(
+            "{\"applied\":false,\"count\":2,\"kinds\":[],\"handles\":[\"%s\",\"%s\"],\"complete\":true}"
+                .formatted(A, B));
+  }
+
+  @Test
+  void handlesRemainLeftIfABrokerRunsOutOfTime() {
+    String partial =
+        """
+        {"applied":true,"count":0,"left":["%s"],"complete":false,
+         "refused":[{"handle":"%s","code":"TRANSACTION_NOT_FOUND","detail":""}]}
+        """
+            .formatted(A, B);
+    String request = "{\"decision\":\"commit\",\"handles\":[\"%s\",\"%s\"]}".formatted(B, A);
+
+    JsonNode result =
+        json(
+            run(
+                brokers((_, _) -> new BrokerResponse(200, "json", partial)),
+                DecisionsMerge.class,
+                null,
+                request));
+
+    assertThat(asked).containsExactly("one");
+    assertThat(result.path("left").valueStream().map(JsonNode::asString)).containsExactly(A, B);
+    assertThat(result.path("refused")).isEmpty();
+    assertThat(result.path("complete").asBoolean()).isFalse();
+  }
+
   private interface Broker {
-    Answer answer(String name, byte[] body);
+    BrokerResponse answer(String name, byte[] body);
   }
 
-  private TransactionsEverywhere brokers(Broker broker) {
-    return new TransactionsEverywhere(
-        List.of("one", "two"),
-        (name, _, body) -> {
-          asked.add(name);
-          return broker.answer(name, body);
-        });
+  private ScatterGather.BrokerTransport brokers(Broker broker) {
+    return (name, _, body) -> {
+      asked.add(name);
+      return broker.answer(name, body);
+    };
   }
 
-  private static Answer listed(String broker, byte[] body) {
-    return new Answer(
+  private static BrokerResponse run(
+      ScatterGather.BrokerTransport brokers,
+      Class<? extends MergeFunction> function,
+      String cursor,
+      String body) {
+    return new ScatterGather(
+            List.of("one", "two"),
+            "POST",
+            _ -> cursor,
+            ByteBuffer.wrap(body.getBytes(UTF_8)),
+            brokers)
+        .run(function);
+  }
+
+  private static BrokerResponse listed(String broker, byte[] body) {
+    return new BrokerResponse(
         200,
         "json",
         "{\"transactions\":[{\"handle\":\"" + HANDLES.get(broker) + "\"}],\"complete\":true}");
   }
 
-  private static Answer decided(String broker, byte[] body) {
+  private static BrokerResponse decided(String broker, byte[] body) {
     ObjectNode answer = JSON.createObjectNode().put("applied", true);
     ArrayNode refused = answer.putArray("refused");
     int count = 0;
@@ -95,10 +156,10 @@ final class TransactionsEverywhereTest {
         refused.addObject().put("handle", handle.asString()).put("code", "TRANSACTION_NOT_FOUND");
       }
     }
-    return new Answer(200, "json", answer.put("count", count).toString());
+    return new BrokerResponse(200, "json", answer.put("count", count).toString());
   }
 
-  private static JsonNode json(Answer answer) {
+  private static JsonNode json(BrokerResponse answer) {
     return JSON.readTree(answer.body());
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.DecisionByHand;
 import io.escrowmq.server.rest.Doors;
+import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.Needs;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.TransactionFilter;
@@ -119,6 +120,7 @@ record DecisionsController(Doors doors, RestCaller caller) {
    * says which ones a filter finds.
    */
   @PostMapping
+  @MergedBy(DecisionsMerge.class)
   Result decide(@RequestBody Wish wish) {
     TimeSource time = TimeSource.system();
     long untilNanos = time.nanos() + PATIENCE.toNanos();

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.DecisionByHand;
 import io.escrowmq.server.rest.Doors;
+import io.escrowmq.server.rest.MergeFunction;
+import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.Needs;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
@@ -92,6 +94,7 @@ record SagaController(Doors doors, RestCaller caller) {
    * first.
    */
   @GetMapping
+  @MergedBy(MergeFunction.ConcatenatedPages.class)
   Found list(Question question) {
     String key = Objects.requireNonNullElse(question.key(), "");
     SagaDesk.Page page =
@@ -133,6 +136,7 @@ record SagaController(Doors doors, RestCaller caller) {
 
   /** A saga, its commands and answers, and what happened to it. */
   @GetMapping("/{id}")
+  @MergedBy(MergeFunction.FirstMatch.class)
   SagaView.Details show(@PathVariable String id) {
     return SagaView.Details.of(desk().find(id).orElseThrow(() -> notFound(id)));
   }
@@ -140,6 +144,7 @@ record SagaController(Doors doors, RestCaller caller) {
   /** Sends what waits for an answer again, at once; also of a parked saga. */
   @Needs(Role.OPERATE)
   @PostMapping("/{id}/retry")
+  @MergedBy(MergeFunction.FirstMatch.class)
   ResponseEntity<Steered> retry(@PathVariable String id, @RequestBody Wish wish) {
     return steer(id, SagaWish.of(SagaWish.Kind.RETRY), wish);
   }
@@ -150,6 +155,7 @@ record SagaController(Doors doors, RestCaller caller) {
    */
   @Needs(Role.SETTLE)
   @PostMapping("/{id}/turn-back")
+  @MergedBy(MergeFunction.FirstMatch.class)
   ResponseEntity<Steered> turnBack(@PathVariable String id, @RequestBody Wish wish) {
     return steer(id, SagaWish.of(SagaWish.Kind.TURN_BACK), wish);
   }
@@ -157,6 +163,7 @@ record SagaController(Doors doors, RestCaller caller) {
   /** Answers for a step; where the four-eyes rule is on, proposes or confirms that. */
   @Needs(Role.SETTLE)
   @PostMapping("/{id}/answer")
+  @MergedBy(MergeFunction.FirstMatch.class)
   ResponseEntity<Steered> answer(@PathVariable String id, @RequestBody ByHand hand) {
     SagaWish.Kind kind =
         named(
@@ -174,6 +181,7 @@ record SagaController(Doors doors, RestCaller caller) {
   /** Takes back what was proposed about a saga. */
   @Needs(Role.SETTLE)
   @PostMapping("/{id}/withdraw")
+  @MergedBy(MergeFunction.FirstMatch.class)
   ResponseEntity<Steered> withdraw(@PathVariable String id, @RequestBody Wish wish) {
     return steer(id, SagaWish.of(SagaWish.Kind.WITHDRAW), wish);
   }

@@ -1,7 +1,6 @@
 package io.escrowmq.http.api;
 
 import io.escrowmq.http.api.TransactionView.ProposalView;
-import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import org.jspecify.annotations.Nullable;
 

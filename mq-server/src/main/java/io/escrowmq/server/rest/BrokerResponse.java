@@ -1,0 +1,65 @@
+package io.escrowmq.server.rest;
+
+import java.util.Collection;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The HTTP response of one broker, or the merged response of several. */
+public record BrokerResponse(int status, String type, String body) {
+
+  private static final JsonMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
+
+  static BrokerResponse of(ApiException e) {
+    return new BrokerResponse(e.statusCode(), ApiException.TYPE, e.json());
+  }
+
+  /** A successful response that keeps the {@link LeftOut} notice of the first part with one. */
+  public static BrokerResponse merged(Record sum, Collection<BrokerResponse> parts) {
+    ObjectNode json = JSON.valueToTree(sum);
+    parts.stream()
+        .filter(BrokerResponse::ok)
+        .flatMap(it -> it.read(JsonNode.class).path(LeftOut.MEMBER).stringValueOpt().stream())
+        .findFirst()
+        .ifPresent(reason -> json.put(LeftOut.MEMBER, reason));
+    return new BrokerResponse(
+        HttpStatus.OK.value(), MediaType.APPLICATION_JSON_VALUE, json.toString());
+  }
+
+  public boolean ok() {
+    return status / 100 == 2;
+  }
+
+  /** Parses the body, and ignores unknown members. */
+  public <T> T read(Class<T> bodyType) {
+    return JSON.readValue(body, bodyType);
+  }
+
+  /** The same error with another description, and with a sentence added to the hint. */
+  BrokerResponse explained(String detail, String moreHint) {
+    return of(
+        new ApiException(
+            HttpStatus.valueOf(status), text("code"), detail, text("hint") + moreHint));
+  }
+
+  /** A member of a problem; all of another answer. */
+  String text(String member) {
+    try {
+      return JSON.readTree(body).path(member).asString(body);
+    } catch (JacksonException e) {
+      return body;
+    }
+  }
+
+  /** Whether the broker is now as the request wants it, be it that it was so before. */
+  boolean asWished(String method) {
+    return ok()
+        || (method.equals("POST") && status == HttpStatus.CONFLICT.value())
+        || (method.equals("DELETE") && status == HttpStatus.NOT_FOUND.value());
+  }
+}

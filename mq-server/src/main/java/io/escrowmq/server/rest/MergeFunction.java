@@ -1,0 +1,126 @@
+package io.escrowmq.server.rest;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Answers one request with the responses of several brokers. A route selects its function with
+ * {@link MergedBy}. The nested classes are the functions that several routes share.
+ */
+public interface MergeFunction {
+
+  /** Sends the request to the brokers that are needed, and combines their responses. */
+  BrokerResponse merge(ScatterGather request);
+
+  /** For an object that exactly one broker has. Other brokers answer 404 and change nothing. */
+  final class FirstMatch implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      BrokerResponse failure = null;
+      for (String broker : request.brokers()) {
+        BrokerResponse response = request.send(broker);
+        boolean unavailable = response.status() >= HttpStatus.INTERNAL_SERVER_ERROR.value();
+        if (!unavailable && response.status() != HttpStatus.NOT_FOUND.value()) {
+          return response;
+        }
+        // An unavailable broker may have the object, so its error takes precedence over 404.
+        failure = unavailable || failure == null ? response : failure;
+      }
+      return Objects.requireNonNull(failure);
+    }
+  }
+
+  /**
+   * For a paged list. Each page comes from one broker, the cursor names that broker, and each
+   * listed object gets the member {@code broker}.
+   */
+  final class ConcatenatedPages implements MergeFunction {
+    /** Between a broker's name and its cursor; names of brokers do not have it. */
+    private static final char IN_CURSOR = '~';
+
+    private static final String NEXT = "nextCursor";
+
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      return page(
+          request.brokers(),
+          request.parameters().apply("cursor"),
+          (broker, cursor) -> request.send(broker, Map.of("cursor", cursor)));
+    }
+
+    /**
+     * Returns the page at a cursor of the whole cluster.
+     *
+     * @param fetch takes a broker and that broker's own cursor, which is empty for its first page
+     */
+    public static BrokerResponse page(
+        List<String> brokers,
+        @Nullable String cursor,
+        BiFunction<String, String, BrokerResponse> fetch) {
+      String text = cursor == null || cursor.isBlank() ? brokers.getFirst() + IN_CURSOR : cursor;
+      int end = text.indexOf(IN_CURSOR);
+      String broker = text.substring(0, Math.max(0, end));
+      int number = brokers.indexOf(broker);
+      if (number < 0) {
+        return BrokerResponse.of(
+            ApiException.invalid(
+                "'cursor' is not one that this API gave", "Begin anew without it."));
+      }
+      BrokerResponse response = fetch.apply(broker, text.substring(end + 1));
+      if (!response.ok()) {
+        return response;
+      }
+      ObjectNode page = response.read(ObjectNode.class);
+      page.valueStream()
+          .flatMap(JsonNode::valueStream)
+          .filter(JsonNode::isObject)
+          .forEach(entry -> ((ObjectNode) entry).put(Doors.BROKER, broker));
+      if (page.hasNonNull(NEXT)) {
+        page.put(NEXT, broker + IN_CURSOR + page.path(NEXT).asString());
+      } else if (number + 1 < brokers.size()) {
+        page.put("complete", false).put(NEXT, brokers.get(number + 1) + IN_CURSOR);
+      }
+      return new BrokerResponse(response.status(), response.type(), page.toString());
+    }
+  }
+
+  /** For a change that every broker applies. */
+  final class ReplicatedChange implements MergeFunction {
+    /** A refusal is worth more attention than a success, and that more than "exists already". */
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      Map<String, BrokerResponse> answers = request.sendToAll(Map.of());
+      Map<String, BrokerResponse> refused = new LinkedHashMap<>(answers);
+      refused.values().removeIf(answer -> answer.asWished(request.method()));
+      BrokerResponse first = answers.values().iterator().next();
+      if (refused.isEmpty()) {
+        return answers.values().stream().filter(BrokerResponse::ok).findFirst().orElse(first);
+      }
+      BrokerResponse worst =
+          Collections.max(refused.values(), Comparator.comparingInt(BrokerResponse::status));
+      if (refused.size() == answers.size()
+          && refused.values().stream().allMatch(it -> it.status() == worst.status())) {
+        return worst;
+      }
+      List<String> done = answers.keySet().stream().filter(it -> !refused.containsKey(it)).toList();
+      String detail =
+          refused.entrySet().stream()
+              .map(it -> "broker " + it.getKey() + " refused: " + it.getValue().text("detail"))
+              .collect(Collectors.joining("; "));
+      return worst.explained(
+          (done.isEmpty() ? "Done nowhere: " : "Done by " + String.join(", ", done) + " only: ")
+              + detail,
+          " Then repeat the request: who has done it already does it no second time.");
+    }
+  }
+}

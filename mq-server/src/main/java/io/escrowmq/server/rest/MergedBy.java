@@ -1,0 +1,18 @@
+package io.escrowmq.server.rest;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Declares how a route is answered if the cluster has several brokers and the request names none.
+ * Without this annotation, a route for {@link AnsweredBy.Who#ONE_BROKER} refuses such a request,
+ * and a route for {@link AnsweredBy.Who#EACH_BROKER} uses {@link MergeFunction.ReplicatedChange}.
+ */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface MergedBy {
+  /** A class with a constructor without parameters. */
+  Class<? extends MergeFunction> value();
+}

@@ -1,0 +1,78 @@
+package io.escrowmq.server.rest;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.http.api.JsonRequests;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.http.HttpStatus;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A request that names no broker, with the operations by which a {@link MergeFunction} sends the
+ * request to the brokers of a cluster.
+ *
+ * @param brokers all brokers, in a stable order
+ * @param parameters returns the value of a query parameter, or null
+ * @param body wraps a whole array
+ */
+public record ScatterGather(
+    List<String> brokers,
+    String method,
+    Function<String, @Nullable String> parameters,
+    ByteBuffer body,
+    BrokerTransport transport) {
+
+  /** Omits null members, because a broker of an earlier release refuses unknown members. */
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .changeDefaultPropertyInclusion(it -> it.withValueInclusion(JsonInclude.Include.NON_NULL))
+          .build();
+
+  /** Forwards the current request to a broker, with the given body and changed parameters. */
+  interface BrokerTransport {
+    BrokerResponse send(String broker, Map<String, String> parameters, byte[] body);
+  }
+
+  /** Runs a merge function. If the function refuses the request, the refusal is the response. */
+  BrokerResponse run(Class<? extends MergeFunction> function) {
+    try {
+      return BeanUtils.instantiateClass(function).merge(this);
+    } catch (HttpProblemException e) {
+      return BrokerResponse.of(
+          new ApiException(HttpStatus.valueOf(e.statusCode()), e.code(), e.detail(), e.hint()));
+    }
+  }
+
+  /** The request's body, read by the same rules as in a controller. */
+  public <T> T body(Class<T> type) {
+    return JsonRequests.read(body.array(), type);
+  }
+
+  /** The same request with another body. */
+  public ScatterGather withBody(Record changed) {
+    return new ScatterGather(
+        brokers, method, parameters, ByteBuffer.wrap(JSON.writeValueAsBytes(changed)), transport);
+  }
+
+  /** Sends the request to one broker. An unreachable broker yields an error response. */
+  public BrokerResponse send(String broker) {
+    return send(broker, Map.of());
+  }
+
+  BrokerResponse send(String broker, Map<String, String> changedParameters) {
+    return transport.send(broker, changedParameters, body.array());
+  }
+
+  /** Sends the request to one broker after the other, and returns the responses by broker. */
+  Map<String, BrokerResponse> sendToAll(Map<String, String> changedParameters) {
+    Map<String, BrokerResponse> responses = new LinkedHashMap<>();
+    brokers.forEach(broker -> responses.put(broker, send(broker, changedParameters)));
+    return responses;
+  }
+}

@@ -1,0 +1,184 @@
+package io.escrowmq.server.rest;
+
+import io.escrowmq.server.rest.StreamController.Applications;
+import io.escrowmq.server.rest.StreamController.Forgotten;
+import io.escrowmq.server.rest.StreamController.Freed;
+import io.escrowmq.server.rest.StreamController.Reset;
+import io.escrowmq.server.rest.StreamController.Resume;
+import io.escrowmq.server.rest.StreamController.Resumed;
+import io.escrowmq.server.streams.SilentBroker;
+import io.escrowmq.server.streams.StreamDetails;
+import io.escrowmq.server.streams.StreamSummary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.springframework.http.HttpStatus;
+
+/**
+ * The responses of all brokers to one request about stream applications. Each broker has a part of
+ * an application and knows no other part. The nested classes are the routes' merge functions.
+ */
+record StreamResponses(Map<String, BrokerResponse> answers) {
+
+  static final String NOT_FOUND = "STREAM_NOT_FOUND";
+  static final String TASK_NOT_FOUND = "TASK_NOT_FOUND";
+
+  private static StreamResponses gather(ScatterGather request) {
+    return new StreamResponses(request.sendToAll(Map.of()));
+  }
+
+  private static boolean lacksIt(BrokerResponse answer) {
+    return !answer.ok() && List.of(NOT_FOUND, TASK_NOT_FOUND).contains(answer.text("code"));
+  }
+
+  /** A server of an earlier release does not know the route, and so says nothing either. */
+  private static boolean isSilent(BrokerResponse answer) {
+    return answer.status() >= HttpStatus.INTERNAL_SERVER_ERROR.value()
+        || (answer.status() == HttpStatus.NOT_FOUND.value() && !lacksIt(answer));
+  }
+
+  /** A refusal of any broker, or why none has anything to say. */
+  Optional<BrokerResponse> failure() {
+    List<BrokerResponse> failed = answers.values().stream().filter(it -> !it.ok()).toList();
+    Optional<BrokerResponse> refusal =
+        failed.stream().filter(it -> !lacksIt(it) && !isSilent(it)).findFirst();
+    if (refusal.isPresent() || failed.size() < answers.size()) {
+      return refusal;
+    }
+    return failed.stream()
+        .filter(StreamResponses::isSilent) // perhaps it is there
+        .findFirst()
+        .or(() -> failed.stream().filter(it -> it.text("code").equals(TASK_NOT_FOUND)).findFirst())
+        .or(() -> failed.stream().findFirst());
+  }
+
+  <T> List<T> parts(Class<T> type) {
+    return answers.values().stream().filter(BrokerResponse::ok).map(it -> it.read(type)).toList();
+  }
+
+  List<String> answered() {
+    return answers.entrySet().stream()
+        .filter(it -> !isSilent(it.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  List<SilentBroker> silent() {
+    return answers.entrySet().stream()
+        .filter(it -> isSilent(it.getValue()))
+        .map(it -> new SilentBroker(it.getKey(), it.getValue().text("detail")))
+        .toList();
+  }
+
+  /** The failure if there is one, otherwise the given sum as a response. */
+  private BrokerResponse merged(Supplier<Record> sum) {
+    return failure().orElseGet(() -> BrokerResponse.merged(sum.get(), answers.values()));
+  }
+
+  private Applications applications() {
+    Map<String, List<StreamSummary>> parts =
+        parts(Applications.class).stream()
+            .flatMap(it -> it.applications().stream())
+            .collect(Collectors.groupingBy(StreamSummary::name, TreeMap::new, Collectors.toList()));
+    return new Applications(
+        parts.values().stream().map(it -> StreamSummary.of(it, answered())).toList(), silent());
+  }
+
+  private List<Freed> freed() {
+    return parts(Resumed.class).stream().flatMap(it -> it.tasks().stream()).toList();
+  }
+
+  static final class ListMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      StreamResponses all = gather(request);
+      return all.merged(all::applications);
+    }
+  }
+
+  static final class DetailsMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      StreamResponses all = gather(request);
+      return all.merged(
+          () -> StreamDetails.of(all.parts(StreamDetails.class), all.answered(), all.silent()));
+    }
+  }
+
+  static final class ResumeMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      Resume resume = request.body(Resume.class);
+      StreamResponses preview =
+          gather(
+              request.withBody(
+                  new Resume(
+                      resume.task(), resume.skip(), resume.origin(), true, resume.reason())));
+      if (preview.failure().isPresent()) {
+        return preview.failure().get();
+      }
+      String task = Objects.requireNonNullElse(resume.task(), "");
+      // Each broker has a task of this name, and its events are other ones.
+      if (Boolean.TRUE.equals(resume.skip()) && task.indexOf('@') > 0) {
+        List<String> meant = new ArrayList<>(preview.freed().stream().map(Freed::broker).toList());
+        preview.silent().forEach(it -> meant.add(it.broker()));
+        if (meant.size() > 1) {
+          return BrokerResponse.of(
+              ApiException.conflict(
+                  "BROKER_NEEDED",
+                  "Nothing was skipped: a task %s is parked, or may be, on each of %s"
+                      .formatted(task, String.join(", ", meant)),
+                  "Name one with ?broker= (command line: --broker)."));
+        }
+      }
+      boolean applied = !Boolean.TRUE.equals(resume.preview());
+      StreamResponses done = applied ? gather(request) : preview;
+      return done.merged(() -> new Resumed(applied, done.freed(), done.silent()));
+    }
+  }
+
+  /** No broker has an instance, says the preview; and from the first reset on, none can start. */
+  static final class ResetMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      Reset reset = request.body(Reset.class);
+      StreamResponses preview = gather(request.withBody(new Reset(true, reset.reason())));
+      if (preview.failure().isPresent()) {
+        return preview.failure().get();
+      }
+      if (!preview.silent().isEmpty()) {
+        SilentBroker silent = preview.silent().getFirst();
+        return BrokerResponse.of(
+            new ApiException(
+                HttpStatus.SERVICE_UNAVAILABLE,
+                "NOT_SERVING",
+                "Nothing was reset, because broker "
+                    + silent.broker()
+                    + " does not answer: "
+                    + silent.detail(),
+                "Repeat it when all brokers are served; './mq cluster status' tells who serves what."));
+      }
+      List<Forgotten> parts = preview.parts(Forgotten.class);
+      List<String> having = parts.stream().flatMap(it -> it.brokers().stream()).toList();
+      boolean applied = !Boolean.TRUE.equals(reset.preview());
+      for (int done = 0; applied && done < having.size(); done++) {
+        BrokerResponse answer = request.send(having.get(done));
+        if (!answer.ok() && !lacksIt(answer)) {
+          String after = done == 0 ? "" : ", after " + String.join(", ", having.subList(0, done));
+          return answer.explained(
+              "The reset broke off at broker %s%s: %s"
+                  .formatted(having.get(done), after, answer.text("detail")),
+              " Then repeat the reset: half an application cannot start.");
+        }
+      }
+      long rows = parts.stream().mapToLong(Forgotten::stateRows).sum();
+      long bytes = parts.stream().mapToLong(Forgotten::stateBytes).sum();
+      return preview.merged(() -> new Forgotten(applied, rows, bytes, having));
+    }
+  }
+}

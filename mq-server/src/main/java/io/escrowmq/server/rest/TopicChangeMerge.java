@@ -1,0 +1,41 @@
+package io.escrowmq.server.rest;
+
+import io.escrowmq.server.rest.TopicController.TopicLoss;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Changes or deletes a topic on all brokers; previews and limits apply to the summed loss. */
+final class TopicChangeMerge implements MergeFunction {
+
+  @Override
+  public BrokerResponse merge(ScatterGather request) {
+    boolean preview = Boolean.parseBoolean(request.parameters().apply("preview"));
+    String expected = request.parameters().apply("expected");
+    if (preview) {
+      return lossOfAll(request);
+    }
+    if (expected != null) {
+      BrokerResponse loss = lossOfAll(request);
+      if (!loss.ok()) {
+        return loss;
+      }
+      Expected.require(Expected.parse(expected), loss.read(TopicLoss.class));
+    }
+    return new MergeFunction.ReplicatedChange().merge(request);
+  }
+
+  /** What all brokers together would lose, or why one of them does not say it. */
+  private static BrokerResponse lossOfAll(ScatterGather request) {
+    Collection<BrokerResponse> previews = request.sendToAll(Map.of("preview", "true")).values();
+    Optional<BrokerResponse> refusal =
+        previews.stream().filter(it -> !it.asWished(request.method())).findFirst();
+    List<TopicLoss> losses =
+        previews.stream().filter(BrokerResponse::ok).map(it -> it.read(TopicLoss.class)).toList();
+    if (refusal.isPresent() || losses.isEmpty()) {
+      return refusal.orElseGet(() -> previews.iterator().next());
+    }
+    return BrokerResponse.merged(TopicLoss.ofAll(losses), previews);
+  }
+}

@@ -1,0 +1,123 @@
+package io.escrowmq.server.rest.decisions;
+
+import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.MergeFunction;
+import io.escrowmq.server.rest.ScatterGather;
+import io.escrowmq.server.rest.decisions.DecisionsController.Result;
+import io.escrowmq.server.rest.decisions.DecisionsController.Wish;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Each broker decides what it has; what one does not know is the next one's. */
+public final class DecisionsMerge implements MergeFunction {
+
+  private static final String NOT_FOUND = "TRANSACTION_NOT_FOUND";
+
+  @Override
+  public BrokerResponse merge(ScatterGather request) {
+    Wish wish = request.body(Wish.class);
+    if (Boolean.TRUE.equals(wish.preview()) && wish.all() != null) {
+      return MergeFunction.ConcatenatedPages.page(
+          request.brokers(),
+          wish.cursor(),
+          (broker, cursor) ->
+              request
+                  .withBody(changed(wish, wish.handles(), cursor.isEmpty() ? null : cursor))
+                  .send(broker));
+    }
+    List<String> unknown = new ArrayList<>(orEmpty(wish.handles()));
+    List<BrokerResponse> responses = new ArrayList<>();
+    List<Result> parts = new ArrayList<>();
+    for (String broker : request.brokers()) {
+      BrokerResponse response = request.withBody(changed(wish, unknown, null)).send(broker);
+      if (!response.ok()) {
+        return response;
+      }
+      Result part = response.read(Result.class);
+      responses.add(response);
+      parts.add(part);
+      if (part.applied()) {
+        unknown.retainAll(
+            orEmpty(part.refused()).stream()
+                .filter(it -> it.code().equals(NOT_FOUND))
+                .map(ManyDecisions.Refusal::handle)
+                .toList());
+      } else {
+        unknown.removeAll(orEmpty(part.handles()));
+      }
+      if (unknown.isEmpty() || part.left() != null) {
+        break;
+      }
+    }
+    return BrokerResponse.merged(sum(parts, unknown), responses);
+  }
+
+  private static Wish changed(Wish wish, @Nullable List<String> handles, @Nullable String cursor) {
+    return new Wish(
+        wish.decision(),
+        wish.all(),
+        handles,
+        wish.preview(),
+        wish.reason(),
+        wish.operator(),
+        cursor);
+  }
+
+  /** Adds up the results; {@code unknown} are the handles that no broker has recognized. */
+  private static Result sum(List<Result> parts, List<String> unknown) {
+    long count = total(parts, Result::count);
+    if (!parts.getLast().applied()) {
+      return new Result(
+          false,
+          count,
+          concat(parts, Result::kinds),
+          concat(parts, Result::handles),
+          null,
+          null,
+          null,
+          null,
+          true,
+          null);
+    }
+    List<ManyDecisions.Refusal> refused = concat(parts, Result::refused);
+    refused.removeIf(it -> it.code().equals(NOT_FOUND));
+    List<String> left = concat(parts, Result::left);
+    boolean complete = left.isEmpty();
+    if (complete) {
+      unknown.forEach(it ->
+          refused.add(new ManyDecisions.Refusal(it, NOT_FOUND, "There is no transaction " + it)));
+    } else {
+      left.addAll(unknown); // other brokers were not asked
+    }
+    long repeated = total(parts, Result::repeated);
+    long proposed = total(parts, Result::proposed);
+    return new Result(
+        true,
+        count,
+        null,
+        null,
+        repeated,
+        proposed,
+        refused,
+        complete ? null : left,
+        complete,
+        null);
+  }
+
+  private static long total(List<Result> parts, Function<Result, @Nullable Long> figure) {
+    return parts.stream().mapToLong(it -> Objects.requireNonNullElse(figure.apply(it), 0L)).sum();
+  }
+
+  private static <T> List<T> concat(List<Result> parts, Function<Result, @Nullable List<T>> list) {
+    List<T> all = new ArrayList<>();
+    parts.forEach(it -> all.addAll(orEmpty(list.apply(it))));
+    return all;
+  }
+
+  private static <T> List<T> orEmpty(@Nullable List<T> list) {
+    return list == null ? List.of() : list;
+  }
+}
