@@ -3,6 +3,8 @@ package io.escrowmq.storage.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spi.storage.TableRow;
+import java.util.HexFormat;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.spi.storage.Bytes;
@@ -150,6 +152,39 @@ final class MemberCallTest {
   @MethodSource("copies")
   void aListOfFilesIsReadAsItWasWritten(CopyList list) throws IOException {
     assertThat(CopyList.decode(list.encode())).isEqualTo(list);
+  }
+
+  /** Members of different versions exchange these bytes during an upgrade. */
+  @Test
+  void callsKeepTheirWireFormat() {
+    assertThat(calls().stream().map(call -> HexFormat.of().formatHex(call.encode())))
+        .containsExactly(
+            "01 0006613a39383730 0003612f31 0006613a39383736 0006613a38303830 01 0002"
+                .concat(" 00000000 0000000000000007 0007613a3130393131 0000000200000000")
+                .concat(" 00000001 0000000000000000 0000 0000000000000005")
+                .concat(" 0001 00000000 0000000000000007 01")
+                .concat(" 0006623a39383730 01 01 000000000000000c 00000000000001f4")
+                .concat(" 000c3320613a393837302c623a31 00 02 0000 01 00000000")
+                .concat(" 0010697473206469736b2069732066756c6c 00 0000000c")
+                .replace(" ", ""),
+            "0200000002",
+            "03000000010006623a3938373001",
+            "0400000001000001000000000000001000",
+            "0500000003",
+            "060000000300000000000000090009" + "6c6f672f302e736567000000000000004d00000058",
+            "07000000030000000000000009",
+            "08000000010006746f70696373000000016100000000" + "00000064",
+            "0900000001");
+  }
+
+  @Test
+  void answersKeepTheirWireFormat() throws IOException {
+    RowPage page = new RowPage(List.of(new TableRow(Bytes.utf8("k"), Bytes.EMPTY, 3)), true);
+    assertThat(HexFormat.of().formatHex(page.encode()))
+        .isEqualTo("01" + "00000001" + "000000016b" + "00000000" + "0000000000000003");
+    assertThat(RowPage.decode(page.encode())).isEqualTo(page);
+    assertThat(HexFormat.of().formatHex(new CopyList(2, Map.of("f", 9L)).encode()))
+        .isEqualTo("0000000000000002" + "00000001" + "000166" + "0000000000000009");
   }
 
   static List<CopyList> copies() {

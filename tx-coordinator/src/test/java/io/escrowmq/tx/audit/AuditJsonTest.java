@@ -19,6 +19,12 @@ final class AuditJsonTest {
   }
 
   @Test
+  void storedRecordsEscapeControlCharactersInLowerCaseHexadecimal() {
+    assertThat(AuditTrail.json(Map.of("a\"", List.of("\n\u001f\\/é", 1, true))))
+        .isEqualTo("{\"a\\\"\":[\"\\u000a\\u001f\\\\/é\",1,true]}");
+  }
+
+  @Test
   void readsWhatLaterVersionsMayWrite() {
     assertThat(
             AuditJson.read(" {\"a\" : [1, \"x\", {\"b\":true}] , \"c\":null, \"d\":{}, \"e\":[]} "))

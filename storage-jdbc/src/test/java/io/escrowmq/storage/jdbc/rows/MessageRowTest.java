@@ -107,6 +107,24 @@ class MessageRowTest {
   }
 
   @Test
+  void storedPropertiesEscapeControlCharactersInLowerCaseHexadecimal() {
+    assertThat(PropertiesJson.write(Map.of("a", "\n\u001f\\/é")))
+        .isEqualTo("{\"a\":\"\\u000a\\u001f\\\\/é\"}");
+  }
+
+  @Test
+  void intakePropertiesKeepTheSpellingOfNumbersAndOmitNulls() {
+    String json =
+        "{\"a\": 12.50, \"b\": null, \"c\": \"null\", \"d\": true, \"e\": \"x\ty\", \"f\": -1E+30}";
+    assertThat(JsonProperties.read(json))
+        .hasToString("{a=12.50, c=null, d=true, e=x\ty, f=-1E+30}");
+    assertThatThrownBy(() -> JsonProperties.read("{\"a\": [1]}"))
+        .hasMessage("the property a is not a text or a number");
+    assertThatThrownBy(() -> JsonProperties.read("{\"a\": \"\\u0001\"}"))
+        .hasMessageContaining("ends properties");
+  }
+
+  @Test
   void propertiesAreJsonForPeople() {
     Map<String, String> properties = new LinkedHashMap<>();
     properties.put("b", "2");
