@@ -20,6 +20,7 @@
   <!-- Built in parallel, in this order as far as dependencies allow: modules with many dependents and slow modules come first. -->
   <modules>
     <module>spi-storage</module>
+    <module>lib/codec</module>
     <module>kits/spi-storage-testkit</module>
     <module>kits/dev-mariadb</module>
     <module>kits/kept-checks</module>
@@ -258,6 +259,11 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>saga-coordinator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>escrowmq-codec</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

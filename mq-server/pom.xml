@@ -44,6 +44,10 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-codec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>http-api</artifactId>
     </dependency>
     <dependency>

@@ -17,6 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-codec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>certificates</artifactId>
     </dependency>
     <dependency>

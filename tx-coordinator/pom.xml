@@ -17,11 +17,19 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-codec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>spi-storage</artifactId>
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>spi-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
     </dependency>
   </dependencies>
 

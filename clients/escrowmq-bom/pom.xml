@@ -36,6 +36,11 @@
       </dependency>
       <dependency>
         <groupId>io.escrowmq</groupId>
+        <artifactId>escrowmq-codec</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
         <artifactId>escrowmq-stream-coordinator</artifactId>
         <version>${project.version}</version>
       </dependency>

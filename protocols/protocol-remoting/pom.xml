@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-codec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>json-reader</artifactId>
     </dependency>
     <dependency>

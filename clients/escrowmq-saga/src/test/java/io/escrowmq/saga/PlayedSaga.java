@@ -11,12 +11,6 @@ import io.escrowmq.saga.coordinator.Steering;
 import io.escrowmq.saga.coordinator.Turn;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.SagaWish;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,17 +33,17 @@ final class PlayedSaga {
   private long nowMs = 1;
   private SagaEnd end;
 
-  List<String> start(String body) throws IOException {
+  List<String> start(String body) {
     return write(Turn.start((Event.Start) read(body), "0".repeat(32), "secret", nowMs));
   }
 
-  List<String> answer(String body) throws IOException {
+  List<String> answer(String body) {
     Event.Answer answer = (Event.Answer) read(body);
     assertThat(answer.token().isOf(saga())).isTrue();
     return write(turn().answer(answer));
   }
 
-  List<String> pass(Duration time) throws IOException {
+  List<String> pass(Duration time) {
     nowMs += time.toMillis();
     if (timers.isEmpty() || timers.first() > nowMs) {
       return List.of();
@@ -59,18 +53,18 @@ final class PlayedSaga {
   }
 
   /** Waits for the next timer; only a parked saga has none, and needs an operator. */
-  List<String> retry() throws IOException {
+  List<String> retry() {
     if (saga().status() == SagaStatus.PARKED) {
       return steer(SagaWish.Kind.RETRY);
     }
     return pass(Duration.ofMillis(Math.max(0, timers.first() - nowMs)));
   }
 
-  List<String> turnBack() throws IOException {
+  List<String> turnBack() {
     return steer(SagaWish.Kind.TURN_BACK);
   }
 
-  private List<String> steer(SagaWish.Kind kind) throws IOException {
+  private List<String> steer(SagaWish.Kind kind) {
     Optional<Turn.Effects> effects =
         new Steering(turn(), Optional.empty()).steer(SagaWish.of(kind), "ann", "test").effects();
     return effects.isEmpty() ? List.of() : write(effects.get());
@@ -89,19 +83,17 @@ final class PlayedSaga {
     return EventReader.read(ByteBuffer.wrap(body.getBytes(UTF_8)), 0);
   }
 
-  private io.escrowmq.saga.coordinator.Saga saga() throws IOException {
-    return SagaRow.read(new DataInputStream(new ByteArrayInputStream(row)));
+  private io.escrowmq.saga.coordinator.Saga saga() {
+    return SagaRow.read(row);
   }
 
-  private Turn turn() throws IOException {
+  private Turn turn() {
     return new Turn(saga(), key -> Optional.ofNullable(payloads.get(key)), nowMs);
   }
 
-  private List<String> write(Turn.Effects effects) throws IOException {
+  private List<String> write(Turn.Effects effects) {
     if (effects.changed()) {
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      SagaRow.write(effects.saga(), new DataOutputStream(bytes));
-      row = bytes.toByteArray();
+      row = SagaRow.write(effects.saga());
       assertThat(row.length).isLessThan(effects.saga().mostRowBytes());
     }
     payloads.putAll(effects.payloads());
@@ -123,10 +115,6 @@ final class PlayedSaga {
 
   @Override
   public String toString() {
-    try {
-      return saga().details(_ -> Optional.empty(), nowMs).toString();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return saga().details(_ -> Optional.empty(), nowMs).toString();
   }
 }

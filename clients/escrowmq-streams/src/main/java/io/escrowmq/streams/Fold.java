@@ -2,8 +2,8 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.stream.coordinator.ByteReader;
-import io.escrowmq.stream.coordinator.ByteWriter;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,7 +2,7 @@ package io.escrowmq.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.stream.coordinator.ByteReader;
+import io.escrowmq.codec.ByteReader;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;

@@ -1,11 +1,10 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.library.SyncTimes;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -55,14 +54,12 @@ record Fitness(String refuses, boolean steady, int syncMs) {
     return takesMessages() ? steady ? 0 : 1 : 2;
   }
 
-  void write(DataOutputStream out) throws IOException {
-    out.writeUTF(refuses);
-    out.writeBoolean(steady);
-    out.writeInt(syncMs);
+  void write(ByteWriter out) {
+    out.modifiedUtf8(refuses).bool(steady).int32(syncMs);
   }
 
-  static Fitness read(DataInputStream in) throws IOException {
-    return new Fitness(in.readUTF(), in.readBoolean(), in.readInt());
+  static Fitness read(ByteReader in) {
+    return new Fitness(in.modifiedUtf8(), in.bool(), in.int32());
   }
 
   /**

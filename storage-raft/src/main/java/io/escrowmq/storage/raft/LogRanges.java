@@ -1,13 +1,11 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.replica.LogPiece;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.library.FolderTree;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -145,25 +143,21 @@ final class LogRanges {
       files = Map.copyOf(files);
     }
 
-    byte[] encode() throws IOException {
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      DataOutputStream out = new DataOutputStream(bytes);
-      out.writeLong(copy);
-      out.writeInt(files.size());
-      for (Map.Entry<String, Long> file : files.entrySet()) {
-        out.writeUTF(file.getKey());
-        out.writeLong(file.getValue());
-      }
-      return bytes.toByteArray();
+    byte[] encode() {
+      ByteWriter out = new ByteWriter().int64(copy).int32(files.size());
+      files.forEach((path, size) -> out.modifiedUtf8(path).int64(size));
+      return out.toArray();
     }
 
     static CopyList decode(byte[] bytes) throws IOException {
-      DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-      long copy = in.readLong();
-      int count = in.readInt();
+      return MemberCall.decode(bytes, CopyList::read);
+    }
+
+    private static CopyList read(ByteReader in) {
+      long copy = in.int64();
       Map<String, Long> files = new TreeMap<>();
-      for (int i = 0; i < count; i++) {
-        files.put(in.readUTF(), in.readLong());
+      for (int left = in.int32(); left > 0; left--) {
+        files.put(in.modifiedUtf8(), in.int64());
       }
       return new CopyList(copy, files);
     }

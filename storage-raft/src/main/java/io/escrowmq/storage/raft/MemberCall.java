@@ -1,13 +1,9 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 
 /** What members ask each other besides what the library's protocol has. */
 sealed interface MemberCall {
@@ -39,16 +35,7 @@ sealed interface MemberCall {
 
   /** Asks for rows behind a key, which is empty for the first; the answer is a {@link RowPage}. */
   record ReadRows(int shard, String table, Bytes prefix, Bytes after, int limit)
-      implements MemberCall {
-
-    private void write(DataOutputStream out) throws IOException {
-      out.writeInt(shard);
-      out.writeUTF(table);
-      RowPage.write(prefix, out);
-      RowPage.write(after, out);
-      out.writeInt(limit);
-    }
-  }
+      implements MemberCall {}
 
   /** Asks for the names of the tables that have rows; the answer is a {@link RowPage} with keys. */
   record ListTables(int shard) implements MemberCall {}
@@ -59,80 +46,65 @@ sealed interface MemberCall {
   }
 
   default byte[] encode() {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream out = new DataOutputStream(bytes)) {
-      switch (this) {
-        case Greet(MemberState state) -> {
-          out.writeByte(1);
-          state.write(out);
-        }
-        case AskHistory(int shard) -> {
-          out.writeByte(2);
-          out.writeInt(shard);
-        }
-        case Join(int shard, String peer, boolean empty) -> {
-          out.writeByte(3);
-          out.writeInt(shard);
-          out.writeUTF(peer);
-          out.writeBoolean(empty);
-        }
-        case ReadLog(int shard, long from, int length) -> {
-          out.writeByte(4);
-          out.writeInt(shard);
-          out.writeLong(from);
-          out.writeInt(length);
-        }
-        case BeginCopy(int shard) -> {
-          out.writeByte(5);
-          out.writeInt(shard);
-        }
-        case ReadCopy(int shard, long copy, String file, long offset, int length) -> {
-          out.writeByte(6);
-          out.writeInt(shard);
-          out.writeLong(copy);
-          out.writeUTF(file);
-          out.writeLong(offset);
-          out.writeInt(length);
-        }
-        case EndCopy(int shard, long copy) -> {
-          out.writeByte(7);
-          out.writeInt(shard);
-          out.writeLong(copy);
-        }
-        case ReadRows rows -> {
-          out.writeByte(8);
-          rows.write(out);
-        }
-        case ListTables(int shard) -> {
-          out.writeByte(9);
-          out.writeInt(shard);
-        }
+    ByteWriter out = new ByteWriter();
+    switch (this) {
+      case Greet(MemberState state) -> out.int8(1).raw(state.encode());
+      case AskHistory(int shard) -> out.int8(2).int32(shard);
+      case Join(int shard, String peer, boolean empty) ->
+          out.int8(3).int32(shard).modifiedUtf8(peer).bool(empty);
+      case ReadLog(int shard, long from, int length) ->
+          out.int8(4).int32(shard).int64(from).int32(length);
+      case BeginCopy(int shard) -> out.int8(5).int32(shard);
+      case ReadCopy(int shard, long copy, String file, long offset, int length) ->
+          out.int8(6).int32(shard).int64(copy).modifiedUtf8(file).int64(offset).int32(length);
+      case EndCopy(int shard, long copy) -> out.int8(7).int32(shard).int64(copy);
+      case ReadRows(int shard, String table, Bytes prefix, Bytes after, int limit) -> {
+        out.int8(8).int32(shard).modifiedUtf8(table);
+        out.bytes32(prefix.toArray()).bytes32(after.toArray()).int32(limit);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      case ListTables(int shard) -> out.int8(9).int32(shard);
     }
-    return bytes.toByteArray();
+    return out.toArray();
   }
 
   static MemberCall decode(byte[] bytes) throws IOException {
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-      byte kind = in.readByte();
-      return switch (kind) {
-        case 1 -> new Greet(MemberState.read(in));
-        case 2 -> new AskHistory(in.readInt());
-        case 3 -> new Join(in.readInt(), in.readUTF(), in.readBoolean());
-        case 4 -> new ReadLog(in.readInt(), in.readLong(), in.readInt());
-        case 5 -> new BeginCopy(in.readInt());
-        case 6 ->
-            new ReadCopy(in.readInt(), in.readLong(), in.readUTF(), in.readLong(), in.readInt());
-        case 7 -> new EndCopy(in.readInt(), in.readLong());
-        case 8 ->
-            new ReadRows(
-                in.readInt(), in.readUTF(), RowPage.read(in), RowPage.read(in), in.readInt());
-        case 9 -> new ListTables(in.readInt());
-        default -> throw new IOException("a member asks for something unknown: " + kind);
-      };
+    return decode(bytes, MemberCall::read);
+  }
+
+  /** Decodes a call or an answer. A malformed message fails like any other transport error. */
+  static <T> T decode(byte[] bytes, MessageDecoder<T> decoder) throws IOException {
+    try {
+      return decoder.read(new ByteReader(bytes));
+    } catch (IllegalArgumentException e) {
+      throw new IOException("malformed message from a member: " + e.getMessage(), e);
     }
+  }
+
+  /** Reads one type of message. */
+  interface MessageDecoder<T> {
+    T read(ByteReader in) throws IOException;
+  }
+
+  private static MemberCall read(ByteReader in) throws IOException {
+    int kind = in.uint8();
+    return switch (kind) {
+      case 1 -> new Greet(MemberState.read(in));
+      case 2 -> new AskHistory(in.int32());
+      case 3 -> new Join(in.int32(), in.modifiedUtf8(), in.bool());
+      case 4 -> new ReadLog(in.int32(), in.int64(), in.int32());
+      case 5 -> new BeginCopy(in.int32());
+      case 6 -> new ReadCopy(in.int32(), in.int64(), in.modifiedUtf8(), in.int64(), in.int32());
+      case 7 -> new EndCopy(in.int32(), in.int64());
+      case 8 ->
+          new ReadRows(
+              in.int32(),
+              in.modifiedUtf8(),
+              Bytes.wrap(in.bytes32()),
+              Bytes.wrap(in.bytes32()),
+              in.int32());
+      case 9 -> new ListTables(in.int32());
+      default -> throw new IOException("a member asks for something unknown: " + kind);
+    };
   }
 
   /**
@@ -147,17 +119,13 @@ sealed interface MemberCall {
     }
 
     byte[] encode() {
-      return new byte[] {flag(entries), flag(ready), flag(witness)};
+      return new ByteWriter(3).bool(entries).bool(ready).bool(witness).toArray();
     }
 
     /** The first version says nothing of witnesses: it knows none. */
     static History decode(byte[] bytes) {
-      ByteBuffer in = ByteBuffer.wrap(bytes);
-      return new History(in.get() != 0, in.get() != 0, in.hasRemaining() && in.get() != 0);
-    }
-
-    private static byte flag(boolean value) {
-      return (byte) (value ? 1 : 0);
+      ByteReader in = new ByteReader(bytes);
+      return new History(in.bool(), in.bool(), in.hasMore() && in.bool());
     }
   }
 }

@@ -1,12 +1,9 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -63,13 +60,13 @@ record MemberState(
       this.code = (byte) code;
     }
 
-    static Keeps decode(byte code) throws IOException {
+    static Keeps decode(int code) {
       for (Keeps keeps : values()) {
         if (keeps.code == code) {
           return keeps;
         }
       }
-      throw new IOException("a member keeps something unknown: " + code);
+      throw new IllegalArgumentException("a member keeps something unknown: " + code);
     }
   }
 
@@ -98,99 +95,68 @@ record MemberState(
     return new MemberState(member, drained, shards, led, members);
   }
 
-  void write(DataOutputStream out) throws IOException {
-    out.writeUTF(member);
-    out.writeUTF(server.name());
-    out.writeUTF(server.address());
-    out.writeUTF(server.http());
-    out.writeBoolean(server.takesShards());
-    out.writeShort(shards.size());
+  byte[] encode() {
+    ByteWriter out = new ByteWriter(256);
+    out.modifiedUtf8(member).modifiedUtf8(server.name()).modifiedUtf8(server.address());
+    out.modifiedUtf8(server.http()).bool(server.takesShards()).int16(shards.size());
     for (Standing shard : shards) {
-      out.writeInt(shard.shard());
-      out.writeLong(shard.epoch());
-      out.writeUTF(shard.address());
-      out.writeLong(shard.end());
+      out.int32(shard.shard()).int64(shard.epoch()).modifiedUtf8(shard.address());
+      out.int64(shard.end());
     }
-    out.writeShort(led.size());
+    out.int16(led.size());
     for (Led shard : led) {
-      out.writeInt(shard.shard());
-      out.writeLong(shard.epoch());
-      out.writeByte(shard.followers().size());
+      out.int32(shard.shard()).int64(shard.epoch()).int8(shard.followers().size());
       for (Follower follower : shard.followers()) {
-        out.writeUTF(follower.member());
-        out.writeBoolean(follower.votes());
-        out.writeBoolean(follower.connected());
-        out.writeLong(follower.behindBytes());
-        out.writeLong(follower.behindMs());
+        out.modifiedUtf8(follower.member()).bool(follower.votes()).bool(follower.connected());
+        out.int64(follower.behindBytes()).int64(follower.behindMs());
       }
     }
-    out.writeUTF(members.text());
-    for (Standing shard : shards) {
-      out.writeByte(shard.keeps().code);
-    }
-    for (Standing shard : shards) {
-      shard.fitness().write(out);
-    }
-  }
-
-  byte[] encode() throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    write(new DataOutputStream(bytes));
-    return bytes.toByteArray();
+    out.modifiedUtf8(members.text());
+    shards.forEach(shard -> out.int8(shard.keeps().code));
+    shards.forEach(shard -> shard.fitness().write(out));
+    return out.toArray();
   }
 
   static MemberState decode(byte[] bytes) throws IOException {
-    return read(new DataInputStream(new ByteArrayInputStream(bytes)));
+    return MemberCall.decode(bytes, MemberState::read);
   }
 
-  static MemberState read(DataInputStream in) throws IOException {
-    String member = in.readUTF();
+  static MemberState read(ByteReader in) throws IOException {
+    String member = in.modifiedUtf8();
     ServerState server =
-        new ServerState(in.readUTF(), in.readUTF(), in.readUTF(), in.readBoolean());
-    int count = count(in.readUnsignedShort(), MOST_SHARDS, "shards");
-    List<Standing> shards = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      shards.add(new Standing(in.readInt(), in.readLong(), in.readUTF(), in.readLong()));
-    }
+        new ServerState(in.modifiedUtf8(), in.modifiedUtf8(), in.modifiedUtf8(), in.bool());
+    int count = count(in.uint16(), MOST_SHARDS, "shards");
+    List<Standing> shards =
+        in.list(count, _ -> new Standing(in.int32(), in.int64(), in.modifiedUtf8(), in.int64()));
     // The first version ends here, the second one before the members, the third one after them, the
     // fourth one after what they keep.
-    List<Led> led = in.available() == 0 ? List.of() : readLed(in);
+    List<Led> led =
+        in.hasMore()
+            ? in.list(count(in.uint16(), MOST_SHARDS, "shards"), MemberState::readLed)
+            : List.of();
     MemberList.Agreed members =
-        in.available() == 0 ? MemberList.Agreed.UNKNOWN : MemberList.Agreed.parse(in.readUTF());
-    if (in.available() > 0) {
-      for (int i = 0; i < count; i++) {
-        shards.set(i, shards.get(i).with(Keeps.decode(in.readByte())));
-      }
+        in.hasMore() ? MemberList.Agreed.parse(in.modifiedUtf8()) : MemberList.Agreed.UNKNOWN;
+    if (in.hasMore()) {
+      shards.replaceAll(shard -> shard.with(Keeps.decode(in.uint8())));
     }
-    if (in.available() > 0) {
-      for (int i = 0; i < count; i++) {
-        shards.set(i, shards.get(i).with(Fitness.read(in)));
-      }
+    if (in.hasMore()) {
+      shards.replaceAll(shard -> shard.with(Fitness.read(in)));
     }
     return new MemberState(member, server, shards, led, members);
   }
 
-  private static List<Led> readLed(DataInputStream in) throws IOException {
-    List<Led> all = new ArrayList<>();
-    int count = count(in.readUnsignedShort(), MOST_SHARDS, "shards");
-    for (int i = 0; i < count; i++) {
-      int shard = in.readInt();
-      long epoch = in.readLong();
-      List<Follower> followers = new ArrayList<>();
-      int others = count(in.readUnsignedByte(), MOST_MEMBERS, "followers");
-      for (int j = 0; j < others; j++) {
-        followers.add(
-            new Follower(
-                in.readUTF(), in.readBoolean(), in.readBoolean(), in.readLong(), in.readLong()));
-      }
-      all.add(new Led(shard, epoch, followers));
-    }
-    return all;
+  private static Led readLed(ByteReader in) {
+    return new Led(
+        in.int32(),
+        in.int64(),
+        in.list(
+            count(in.uint8(), MOST_MEMBERS, "followers"),
+            _ -> new Follower(in.modifiedUtf8(), in.bool(), in.bool(), in.int64(), in.int64())));
   }
 
-  private static int count(int said, int most, String what) throws IOException {
+  private static int count(int said, int most, String what) {
     if (said > most) {
-      throw new IOException("a member has " + said + " " + what);
+      throw new IllegalArgumentException("a member has " + said + " " + what);
     }
     return said;
   }

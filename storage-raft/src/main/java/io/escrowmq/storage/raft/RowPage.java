@@ -1,12 +1,10 @@
 package io.escrowmq.storage.raft;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,42 +49,23 @@ record RowPage(List<TableRow> rows, boolean more) {
         false);
   }
 
-  byte[] encode() throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    DataOutputStream out = new DataOutputStream(bytes);
-    out.writeBoolean(more);
-    out.writeInt(rows.size());
+  byte[] encode() {
+    ByteWriter out = new ByteWriter().bool(more).int32(rows.size());
     for (TableRow row : rows) {
-      write(row.key(), out);
-      write(row.value(), out);
-      out.writeLong(row.version());
+      out.bytes32(row.key().toArray()).bytes32(row.value().toArray()).int64(row.version());
     }
-    return bytes.toByteArray();
+    return out.toArray();
   }
 
   static RowPage decode(byte[] bytes) throws IOException {
-    DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-    boolean more = in.readBoolean();
-    int count = in.readInt();
-    List<TableRow> rows = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      rows.add(new TableRow(read(in), read(in), in.readLong()));
-    }
+    return MemberCall.decode(bytes, RowPage::read);
+  }
+
+  private static RowPage read(ByteReader in) {
+    boolean more = in.bool();
+    List<TableRow> rows =
+        in.list32(
+            _ -> new TableRow(Bytes.wrap(in.bytes32()), Bytes.wrap(in.bytes32()), in.int64()));
     return new RowPage(rows, more);
-  }
-
-  /** Writes the length and the bytes. */
-  static void write(Bytes bytes, DataOutputStream out) throws IOException {
-    out.writeInt(bytes.size());
-    out.write(bytes.toArray());
-  }
-
-  /** Reads what {@link #write} wrote. */
-  static Bytes read(DataInputStream in) throws IOException {
-    int length = in.readInt();
-    if (length < 0 || length > in.available()) {
-      throw new IOException("a member gives " + length + " bytes and sends fewer");
-    }
-    return Bytes.of(in.readNBytes(length));
   }
 }

@@ -3,15 +3,15 @@ package io.escrowmq.storage.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.spi.storage.TableRow;
-import java.util.HexFormat;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.storage.raft.LogRanges.CopyList;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assertions;

@@ -15,44 +15,61 @@ final class Modules {
       Map.ofEntries(
           Map.entry("spi.storage", Set.of()),
           Map.entry("certificates", Set.of()),
+          Map.entry("codec", Set.of()),
           Map.entry("json.reader", Set.of()),
           Map.entry("http.api", Set.of("json.reader", "spi.protocol", "spi.storage")),
           Map.entry("spi.storage.testkit", Set.of("spi.storage")),
-          Map.entry("stream.coordinator", Set.of()),
+          Map.entry("stream.coordinator", Set.of("codec")),
           Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
           Map.entry(
               "spi.protocol.testkit", Set.of("spi.protocol", "spi.storage", "broker", "node")),
           Map.entry("rocksdb.files", Set.of("spi.storage")),
           Map.entry("storage.commitlog", Set.of("spi.storage", "rocksdb.files")),
           Map.entry("storage.rocksdb", Set.of("spi.storage", "rocksdb.files")),
-          Map.entry("storage.jdbc", Set.of("spi.storage")),
-          Map.entry("storage.raft", Set.of("certificates", "spi.storage", "storage.commitlog")),
-          Map.entry("tx", Set.of("spi.protocol", "spi.storage")),
+          Map.entry("storage.jdbc", Set.of("codec", "spi.storage")),
+          Map.entry(
+              "storage.raft", Set.of("codec", "certificates", "spi.storage", "storage.commitlog")),
+          Map.entry("tx", Set.of("codec", "spi.protocol", "spi.storage")),
           Map.entry("protocol.net", Set.of("certificates", "spi.protocol", "spi.storage")),
           Map.entry(
               "protocol.remoting",
               Set.of(
+                  "codec",
                   "json.reader",
                   "protocol.net",
                   "spi.protocol",
                   "spi.storage",
                   "stream.coordinator")),
-          Map.entry("protocol.grpc", Set.of("protocol.net", "spi.protocol", "spi.storage")),
+          Map.entry(
+              "protocol.grpc", Set.of("codec", "protocol.net", "spi.protocol", "spi.storage")),
           Map.entry(
               "protocol.http",
-              Set.of("http.api", "json.reader", "protocol.net", "spi.protocol", "spi.storage")),
-          Map.entry("device.topics", Set.of("protocol.net", "spi.protocol", "spi.storage")),
+              Set.of(
+                  "codec",
+                  "http.api",
+                  "json.reader",
+                  "protocol.net",
+                  "spi.protocol",
+                  "spi.storage")),
+          Map.entry(
+              "device.topics", Set.of("codec", "protocol.net", "spi.protocol", "spi.storage")),
           Map.entry(
               "protocol.mqtt",
-              Set.of("device.topics", "protocol.net", "spi.protocol", "spi.storage")),
+              Set.of("codec", "device.topics", "protocol.net", "spi.protocol", "spi.storage")),
           Map.entry(
               "protocol.coap",
               Set.of("device.topics", "protocol.net", "spi.protocol", "spi.storage")),
-          Map.entry("saga.coordinator", Set.of("json.reader", "spi.protocol", "spi.storage")),
+          Map.entry(
+              "saga.coordinator", Set.of("codec", "json.reader", "spi.protocol", "spi.storage")),
           Map.entry(
               "broker",
               Set.of(
-                  "saga.coordinator", "spi.protocol", "spi.storage", "stream.coordinator", "tx")),
+                  "codec",
+                  "saga.coordinator",
+                  "spi.protocol",
+                  "spi.storage",
+                  "stream.coordinator",
+                  "tx")),
           Map.entry("node", Set.of("broker", "spi.protocol", "spi.storage", "tx")),
           // What applications have in their databases: the server prints the scripts.
           Map.entry("inbox", Set.of()),
@@ -102,6 +119,7 @@ final class Modules {
           Map.entry(
               "server",
               Set.of(
+                  "codec",
                   "http.api",
                   "certificates",
                   "commandline",
@@ -144,6 +162,8 @@ final class Modules {
           Map.entry(
               "tools.jackson",
               Set.of(
+                  "storage.jdbc",
+                  "tx",
                   "http.api",
                   "protocol.remoting",
                   "protocol.http",

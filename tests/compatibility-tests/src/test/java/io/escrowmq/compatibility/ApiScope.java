@@ -22,7 +22,7 @@ final class ApiScope {
   private static final Pattern INTERNAL =
       Pattern.compile(
           "io/escrowmq/(light/internal/|light/Wire\\b|streams/runtime/|openmessaging/core/"
-              + "|stream/coordinator/(?!("
+              + "|codec/|stream/coordinator/(?!("
               + STREAM_SERVICE_TYPES
               + ")\\b)).*");
 

@@ -1,5 +1,6 @@
 package io.escrowmq.tx.audit;
 
+import static io.escrowmq.codec.JsonStrings.quote;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Scope;
@@ -13,7 +14,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -179,33 +179,5 @@ public final class AuditTrail {
       between = ",";
     }
     out.append(']');
-  }
-
-  private static void quote(StringBuilder out, String text) {
-    out.append('"');
-    int plain = 0;
-    while (plain < text.length() && isPlain(text.charAt(plain))) {
-      plain++;
-    }
-    if (plain == text.length()) {
-      out.append(text).append('"');
-      return;
-    }
-    out.append(text, 0, plain);
-    for (int i = plain; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '"' || c == '\\') {
-        out.append('\\').append(c);
-      } else if (c < ' ') {
-        out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-      } else {
-        out.append(c);
-      }
-    }
-    out.append('"');
-  }
-
-  private static boolean isPlain(char c) {
-    return c >= ' ' && c != '"' && c != '\\';
   }
 }

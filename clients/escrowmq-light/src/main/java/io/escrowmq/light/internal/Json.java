@@ -26,10 +26,22 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
   public static Json parse(String text) {
     Parser parser = new Parser(text);
     Json value = parser.value(0);
-    if (parser.peek() != Parser.END) {
-      throw parser.malformed();
-    }
+    parser.expect(Parser.END);
     return value;
+  }
+
+  /**
+   * Splits an object into its members. Each value keeps its source text and may have any depth.
+   *
+   * @throws IllegalArgumentException if the text is not a JSON object
+   */
+  public static Map<String, String> rawMembers(String text) {
+    Parser parser = new Parser(text);
+    Map<String, String> members = new LinkedHashMap<>();
+    parser.expect('{');
+    parser.each('}', () -> members.put(parser.name(), parser.rawValue()));
+    parser.expect(Parser.END);
+    return members;
   }
 
   /** A text as a string of JSON. */
@@ -102,10 +114,30 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
         expect(':');
         keyed.add(new Json(value(depth).text(), name.members(), List.of()));
       } else {
-        String name = scalar();
-        expect(':');
-        members.put(name, value(depth));
+        members.put(name(), value(depth));
       }
+    }
+
+    private String name() {
+      String name = scalar();
+      expect(':');
+      return name;
+    }
+
+    /** Skips a value without recursion and returns its source text. */
+    private String rawValue() {
+      int from = at;
+      int depth = 0;
+      do {
+        if (takes('{') || takes('[')) {
+          depth++;
+        } else if (depth > 0 && "}],:".indexOf(peek()) >= 0) {
+          depth -= "}]".indexOf(next()) >= 0 ? 1 : 0;
+        } else {
+          scalar();
+        }
+      } while (depth > 0);
+      return text.substring(from, at).strip();
     }
 
     private String scalar() {
@@ -161,13 +193,13 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
       return at < text.length() ? text.charAt(at) : END;
     }
 
-    private boolean takes(char wanted) {
+    private boolean takes(int wanted) {
       boolean there = peek() == wanted;
       at += there ? 1 : 0;
       return there;
     }
 
-    private void expect(char wanted) {
+    private void expect(int wanted) {
       if (!takes(wanted)) {
         throw malformed();
       }

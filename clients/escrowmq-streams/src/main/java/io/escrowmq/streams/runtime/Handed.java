@@ -2,8 +2,8 @@ package io.escrowmq.streams.runtime;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.stream.coordinator.ByteReader;
-import io.escrowmq.stream.coordinator.ByteWriter;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskName;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.escrowmq.streams.runtime;
 
+import io.escrowmq.codec.ByteReader;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Request;
-import io.escrowmq.stream.coordinator.ByteReader;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;

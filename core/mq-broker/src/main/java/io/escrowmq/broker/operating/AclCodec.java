@@ -1,6 +1,7 @@
 package io.escrowmq.broker.operating;
 
-import io.escrowmq.broker.runtime.RowFields;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.AddressRange;
@@ -9,16 +10,10 @@ import io.escrowmq.spi.protocol.security.PolicyEntry.Decision;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Access control lists as rows of the table {@code acls}: key the user's name in UTF-8; value int8
@@ -40,65 +35,35 @@ final class AclCodec {
   }
 
   static Bytes value(Acl acl) {
-    return new RowFields("the list of " + acl.user())
-        .write(out -> {
-          out.writeByte(VERSION);
-          write(acl.custom(), out);
-          write(acl.defaults(), out);
-        });
+    ByteWriter out = new ByteWriter().int8(VERSION);
+    out.list32(acl.custom(), AclCodec::write).list32(acl.defaults(), AclCodec::write);
+    return Bytes.wrap(out.toArray());
   }
 
   static Acl decode(TableRow row) {
     String user = row.key().asUtf8();
-    String list = "access control list of " + user;
-    return new RowFields(list)
-        .read(
-            row,
-            in -> {
-              RowFields.requireKnown("the " + list, in.readByte(), VERSION);
-              return new Acl(user, entries(in), entries(in));
-            });
+    ByteReader in = ByteReader.ofRow("the access control list of " + user, row.value().toArray());
+    in.rowVersion(VERSION);
+    return new Acl(user, in.list32(AclCodec::entry), in.list32(AclCodec::entry));
   }
 
-  private static void write(List<PolicyEntry> entries, DataOutputStream out) throws IOException {
-    out.writeInt(entries.size());
-    for (PolicyEntry entry : entries) {
-      out.writeUTF(entry.resources().text());
-      out.writeByte(entry.decision() == Decision.DENY ? DENY : 0);
-      writeTexts(entry.actions().stream().map(Action::label).sorted().toList(), out);
-      writeTexts(entry.sources().stream().map(AddressRange::text).toList(), out);
-    }
+  private static void write(PolicyEntry entry, ByteWriter out) {
+    List<String> actions = entry.actions().stream().map(Action::label).sorted().toList();
+    out.modifiedUtf8(entry.resources().text()).int8(entry.decision() == Decision.DENY ? DENY : 0);
+    out.list32(actions, (action, _) -> out.modifiedUtf8(action));
+    out.list32(entry.sources(), (source, _) -> out.modifiedUtf8(source.text()));
   }
 
-  private static void writeTexts(Collection<String> texts, DataOutputStream out)
-      throws IOException {
-    out.writeInt(texts.size());
-    for (String text : texts) {
-      out.writeUTF(text);
-    }
+  private static PolicyEntry entry(ByteReader in) {
+    ResourcePattern resources = known(in, ResourcePattern::parse);
+    Decision decision = in.uint8() == DENY ? Decision.DENY : Decision.ALLOW;
+    Set<Action> actions = Set.copyOf(in.list32(_ -> known(in, Action::of)));
+    List<AddressRange> sources = in.list32(_ -> known(in, AddressRange::parse));
+    return new PolicyEntry(resources, actions, sources, decision);
   }
 
-  private static List<PolicyEntry> entries(DataInputStream in) throws IOException {
-    List<PolicyEntry> entries = new ArrayList<>();
-    for (int left = in.readInt(); left > 0; left--) {
-      ResourcePattern resources = known(in.readUTF(), ResourcePattern::parse);
-      Decision decision = in.readByte() == DENY ? Decision.DENY : Decision.ALLOW;
-      Set<Action> actions = texts(in, Action::of).stream().collect(Collectors.toSet());
-      entries.add(new PolicyEntry(resources, actions, texts(in, AddressRange::parse), decision));
-    }
-    return entries;
-  }
-
-  private static <T> List<T> texts(DataInputStream in, Function<String, Optional<T>> reader)
-      throws IOException {
-    List<T> values = new ArrayList<>();
-    for (int left = in.readInt(); left > 0; left--) {
-      values.add(known(in.readUTF(), reader));
-    }
-    return values;
-  }
-
-  private static <T> T known(String text, Function<String, Optional<T>> reader) throws IOException {
-    return reader.apply(text).orElseThrow(() -> new IOException("it says '" + text + "'"));
+  private static <T> T known(ByteReader in, Function<String, Optional<T>> parser) {
+    String text = in.modifiedUtf8();
+    return parser.apply(text).orElseThrow(() -> in.malformed("unknown value '" + text + "'"));
   }
 }

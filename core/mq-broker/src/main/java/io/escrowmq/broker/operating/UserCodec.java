@@ -1,6 +1,7 @@
 package io.escrowmq.broker.operating;
 
-import io.escrowmq.broker.runtime.RowFields;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
@@ -30,34 +31,28 @@ final class UserCodec {
   }
 
   static Bytes value(User user) {
-    return new RowFields("user " + user.name())
-        .write(out -> {
-          out.writeByte(VERSION);
-          out.writeByte(
-              (user.type() == User.Type.SUPER ? SUPER : 0)
-                  | (user.status() == User.Status.DISABLED ? DISABLED : 0));
-          out.writeUTF(user.secret().reveal());
-          if (!user.roles().isEmpty()) {
-            out.writeByte(user.roles().stream().mapToInt(UserCodec::bit).sum());
-          }
-        });
+    int flags =
+        (user.type() == User.Type.SUPER ? SUPER : 0)
+            | (user.status() == User.Status.DISABLED ? DISABLED : 0);
+    ByteWriter out =
+        new ByteWriter().int8(VERSION).int8(flags).modifiedUtf8(user.secret().reveal());
+    if (!user.roles().isEmpty()) {
+      out.int8(user.roles().stream().mapToInt(UserCodec::bit).sum());
+    }
+    return Bytes.wrap(out.toArray());
   }
 
   static User decode(TableRow row) {
     String name = row.key().asUtf8();
-    return new RowFields("user " + name)
-        .read(
-            row,
-            in -> {
-              RowFields.requireKnown("user " + name, in.readByte(), VERSION);
-              int flags = in.readByte();
-              return new User(
-                  name,
-                  new Secret(in.readUTF()),
-                  (flags & SUPER) != 0 ? User.Type.SUPER : User.Type.NORMAL,
-                  (flags & DISABLED) != 0 ? User.Status.DISABLED : User.Status.ENABLED,
-                  in.available() == 0 ? Set.of() : roles(in.readByte()));
-            });
+    ByteReader in = ByteReader.ofRow("user " + name, row.value().toArray());
+    in.rowVersion(VERSION);
+    int flags = in.uint8();
+    return new User(
+        name,
+        new Secret(in.modifiedUtf8()),
+        (flags & SUPER) != 0 ? User.Type.SUPER : User.Type.NORMAL,
+        (flags & DISABLED) != 0 ? User.Status.DISABLED : User.Status.ENABLED,
+        in.hasMore() ? roles(in.uint8()) : Set.of());
   }
 
   private static int bit(Role role) {

@@ -1,14 +1,14 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,8 +35,6 @@ final class PopRows {
   static final String CURSORS = "pop-cursors";
   static final String LEASES = "pop-leases";
   private static final byte FORMAT = 1;
-  private static final int MAX_VARINT_BYTES = 10;
-  private static final int HEADER_BYTES = 1 + Long.BYTES + Short.BYTES + Integer.BYTES;
   private static final HexFormat HEX = HexFormat.of();
 
   private final Bytes cursorKey;
@@ -53,7 +51,7 @@ final class PopRows {
     Optional<TableRow> row = tables.get(CURSORS, cursorKey);
     return row.isEmpty()
         ? OptionalLong.empty()
-        : OptionalLong.of(ByteBuffer.wrap(row.get().value().toArray()).getLong());
+        : OptionalLong.of(ByteReader.ofRow("a cursor", row.get().value().toArray()).int64());
   }
 
   /** Every lease, on the monotonic clock. Reads the store. */
@@ -65,14 +63,14 @@ final class PopRows {
           new LeaseId(
               HexFormat.fromHexDigitsToLong(digits, 0, 16),
               HexFormat.fromHexDigits(digits, 16, digits.length()));
-      leases.add(decode(id, ByteBuffer.wrap(row.value().toArray()), time));
+      leases.add(decode(id, row.value().toArray(), time));
     }
     return leases;
   }
 
   Mutation putCursor(long cursor) {
     return new Mutation.Put(
-        CURSORS, cursorKey, Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(cursor).array()));
+        CURSORS, cursorKey, Bytes.wrap(new ByteWriter(Long.BYTES).int64(cursor).toArray()));
   }
 
   Mutation put(Lease lease) {
@@ -100,64 +98,34 @@ final class PopRows {
   }
 
   static Bytes encode(Lease lease) {
-    byte[] attempt = lease.attemptId().getBytes(StandardCharsets.UTF_8);
-    int count = lease.attempts().size();
-    ByteBuffer value =
-        ByteBuffer.allocate(HEADER_BYTES + attempt.length + count * 2 * MAX_VARINT_BYTES);
-    value.put(FORMAT).putLong(lease.visibleAtMs());
-    value.putShort((short) attempt.length).put(attempt).putInt(count);
+    ByteWriter out = new ByteWriter().int8(FORMAT).int64(lease.visibleAtMs());
+    out.text16(lease.attemptId()).int32(lease.attempts().size());
     long before = 0;
     for (Map.Entry<Long, Integer> entry : lease.attempts().entrySet()) {
-      putNumber(value, entry.getKey() - before);
-      putNumber(value, entry.getValue());
+      out.varint(entry.getKey() - before).varint(entry.getValue());
       before = entry.getKey();
     }
-    byte[] bytes = new byte[value.position()];
-    value.flip().get(bytes);
-    return Bytes.wrap(bytes);
+    return Bytes.wrap(out.toArray());
   }
 
-  static Lease decode(LeaseId id, ByteBuffer value, TimeSource time) {
-    byte format = value.get();
+  static Lease decode(LeaseId id, byte[] value, TimeSource time) {
+    ByteReader in = ByteReader.ofRow("a lease", value);
+    int format = in.uint8();
     if (format != FORMAT) {
       throw new IllegalStateException(
           "a lease of the table " + LEASES + " has format " + format + ", this server knows 1");
     }
-    long visibleAtMs = value.getLong();
-    byte[] attempt = new byte[value.getShort() & 0xFFFF];
-    value.get(attempt);
+    long visibleAtMs = in.int64();
+    String attemptId = in.text16();
     NavigableMap<Long, Integer> attempts = new TreeMap<>();
     long offset = 0;
-    for (int left = value.getInt(); left > 0; left--) {
-      offset += number(value);
-      attempts.put(offset, (int) number(value));
+    for (int left = in.int32(); left > 0; left--) {
+      offset += in.varint();
+      attempts.put(offset, (int) in.varint());
     }
     // Never longer than it was made for: the clock may have been put back since.
     long leftMs = Math.min(visibleAtMs - time.nowMs(), Math.max(0, visibleAtMs - id.popTimeMs()));
     long endsAtMs = time.steadyMs() + leftMs;
-    return new Lease(
-        id, visibleAtMs, endsAtMs, new String(attempt, StandardCharsets.UTF_8), attempts);
-  }
-
-  private static void putNumber(ByteBuffer to, long number) {
-    long left = number;
-    while ((left & ~0x7FL) != 0) {
-      to.put((byte) (left | 0x80));
-      left >>>= 7;
-    }
-    to.put((byte) left);
-  }
-
-  private static long number(ByteBuffer from) {
-    long number = 0;
-    int shift = 0;
-    while (true) {
-      byte next = from.get();
-      number |= (long) (next & 0x7F) << shift;
-      if (next >= 0) {
-        return number;
-      }
-      shift += 7;
-    }
+    return new Lease(id, visibleAtMs, endsAtMs, attemptId, attempts);
   }
 }

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.sagas;
 
-import io.escrowmq.broker.runtime.RowFields;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.saga.coordinator.Payloads;
 import io.escrowmq.saga.coordinator.Saga;
 import io.escrowmq.saga.coordinator.SagaRow;
@@ -13,8 +14,6 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.ServerSecret;
-import java.io.DataInputStream;
-import java.io.IOException;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,8 +31,6 @@ record SagaTables(Tables tables) implements Payloads {
   private static final String ENGINE = "saga-engine";
   private static final Bytes PROGRESS = Bytes.utf8("progress");
   private static final int VERSION = 1;
-  private static final RowFields SAGA_ROW = new RowFields("saga");
-  private static final RowFields PROGRESS_ROW = new RowFields("progress of sagas");
   private static final int TIME_DIGITS = 16;
 
   /**
@@ -59,12 +56,11 @@ record SagaTables(Tables tables) implements Payloads {
   }
 
   Optional<Saga> saga(String id) {
-    return tables.get(SAGAS, Bytes.utf8(id)).map(row -> SAGA_ROW.read(row, SagaRow::read));
+    return tables.get(SAGAS, Bytes.utf8(id)).map(row -> SagaRow.read(row.value().toArray()));
   }
 
   static Mutation.Put put(Saga saga) {
-    return new Mutation.Put(
-        SAGAS, Bytes.utf8(saga.id()), SAGA_ROW.write(out -> SagaRow.write(saga, out)));
+    return new Mutation.Put(SAGAS, Bytes.utf8(saga.id()), Bytes.wrap(SagaRow.write(saga)));
   }
 
   @Override
@@ -73,35 +69,25 @@ record SagaTables(Tables tables) implements Payloads {
   }
 
   Progress progress() {
-    return tables
-        .get(ENGINE, PROGRESS)
-        .map(row -> PROGRESS_ROW.read(row, SagaTables::progress))
-        .orElse(Progress.NONE);
+    return tables.get(ENGINE, PROGRESS).map(SagaTables::progress).orElse(Progress.NONE);
   }
 
-  private static Progress progress(DataInputStream in) throws IOException {
-    RowFields.requireKnown(PROGRESS_ROW.what(), in.readUnsignedByte(), VERSION);
-    long offset = in.readLong();
+  private static Progress progress(TableRow row) {
+    ByteReader in = ByteReader.ofRow("the progress of sagas", row.value().toArray());
+    in.rowVersion(VERSION);
+    long offset = in.int64();
     Map<SagaStatus, Long> counts = new EnumMap<>(SagaStatus.class);
-    for (int left = in.readUnsignedByte(); left > 0; left--) {
-      counts.put(SagaStatus.valueOf(in.readUTF()), in.readLong());
+    for (int left = in.uint8(); left > 0; left--) {
+      counts.put(SagaStatus.valueOf(in.modifiedUtf8()), in.int64());
     }
     return new Progress(offset, counts);
   }
 
   static Mutation.Put put(Progress progress) {
-    return new Mutation.Put(
-        ENGINE,
-        PROGRESS,
-        PROGRESS_ROW.write(out -> {
-          out.writeByte(VERSION);
-          out.writeLong(progress.offset());
-          out.writeByte(progress.counts().size());
-          for (Map.Entry<SagaStatus, Long> count : progress.counts().entrySet()) {
-            out.writeUTF(count.getKey().name());
-            out.writeLong(count.getValue());
-          }
-        }));
+    ByteWriter out = new ByteWriter().int8(VERSION).int64(progress.offset());
+    out.int8(progress.counts().size());
+    progress.counts().forEach((status, count) -> out.modifiedUtf8(status.name()).int64(count));
+    return new Mutation.Put(ENGINE, PROGRESS, Bytes.wrap(out.toArray()));
   }
 
   /** Changes nothing. Once it has its receipt, no earlier write can still happen. */

@@ -1,14 +1,11 @@
 package io.escrowmq.broker.topics;
 
-import io.escrowmq.broker.runtime.RowFields;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,99 +45,71 @@ public final class GroupCodec {
   }
 
   public static Bytes value(GroupConfig group, long createdMs) {
-    return new RowFields("group " + group.name())
-        .write(out -> {
-          out.writeByte(VERSION);
-          out.writeLong(createdMs);
-          out.writeByte(
-              (group.consumes() ? CONSUMES : 0)
-                  | (group.broadcasts() ? BROADCASTS : 0)
-                  | (group.ordered() ? ORDERED : 0)
-                  | (group.notifies() ? NOTIFIES : 0));
-          out.writeInt(group.retryQueues());
-          out.writeInt(group.maxRetries());
-          write(group.attributes(), out);
-          write(group.others(), out);
-          write(group.retryPolicy(), out);
-        });
+    int flags =
+        (group.consumes() ? CONSUMES : 0)
+            | (group.broadcasts() ? BROADCASTS : 0)
+            | (group.ordered() ? ORDERED : 0)
+            | (group.notifies() ? NOTIFIES : 0);
+    ByteWriter out = new ByteWriter().int8(VERSION).int64(createdMs).int8(flags);
+    out.int32(group.retryQueues()).int32(group.maxRetries());
+    write(group.attributes(), out);
+    write(group.others(), out);
+    write(group.retryPolicy(), out);
+    return Bytes.wrap(out.toArray());
   }
 
   public static GroupConfig decode(TableRow row) {
     String name = row.key().asUtf8();
-    return new RowFields("configuration of group " + name)
-        .read(
-            row,
-            in -> {
-              int version = in.readByte();
-              RowFields.requireKnown("group " + name, version, VERSION);
-              long _ = in.readLong();
-              if (version < FIRST_WITH_SETTINGS) {
-                return GroupConfig.of(name, BROKERS_RETRIES);
-              }
-              int flags = in.readByte();
-              return new GroupConfig(
-                  name,
-                  (flags & CONSUMES) != 0,
-                  (flags & BROADCASTS) != 0,
-                  (flags & ORDERED) != 0,
-                  (flags & NOTIFIES) != 0,
-                  in.readInt(),
-                  in.readInt(),
-                  read(in),
-                  read(in),
-                  version < FIRST_WITH_POLICY ? RetryPolicy.LEVELS : readPolicy(in));
-            });
-  }
-
-  static void write(Map<String, String> pairs, DataOutputStream out) throws IOException {
-    out.writeInt(pairs.size());
-    for (Map.Entry<String, String> pair : new TreeMap<>(pairs).entrySet()) {
-      out.writeUTF(pair.getKey());
-      out.writeUTF(pair.getValue());
+    ByteReader in = ByteReader.ofRow("group " + name, row.value().toArray());
+    int version = in.rowVersion(VERSION);
+    long _ = in.int64();
+    if (version < FIRST_WITH_SETTINGS) {
+      return GroupConfig.of(name, BROKERS_RETRIES);
     }
+    int flags = in.uint8();
+    return new GroupConfig(
+        name,
+        (flags & CONSUMES) != 0,
+        (flags & BROADCASTS) != 0,
+        (flags & ORDERED) != 0,
+        (flags & NOTIFIES) != 0,
+        in.int32(),
+        in.int32(),
+        read(in),
+        read(in),
+        version < FIRST_WITH_POLICY ? RetryPolicy.LEVELS : readPolicy(in));
   }
 
-  static Map<String, String> read(DataInputStream in) throws IOException {
+  static void write(Map<String, String> pairs, ByteWriter out) {
+    out.int32(pairs.size());
+    new TreeMap<>(pairs).forEach((name, value) -> out.modifiedUtf8(name).modifiedUtf8(value));
+  }
+
+  static Map<String, String> read(ByteReader in) {
     Map<String, String> pairs = new LinkedHashMap<>();
-    for (int left = in.readInt(); left > 0; left--) {
-      pairs.put(in.readUTF(), in.readUTF());
+    for (int left = in.int32(); left > 0; left--) {
+      pairs.put(in.modifiedUtf8(), in.modifiedUtf8());
     }
     return pairs;
   }
 
-  private static void write(RetryPolicy policy, DataOutputStream out) throws IOException {
+  private static void write(RetryPolicy policy, ByteWriter out) {
     switch (policy) {
-      case RetryPolicy.Levels _ -> out.writeByte(POLICY_LEVELS);
-      case RetryPolicy.Exponential growing -> {
-        out.writeByte(POLICY_EXPONENTIAL);
-        out.writeLong(growing.initialMs());
-        out.writeLong(growing.maxMs());
-        out.writeLong(growing.multiplier());
-      }
-      case RetryPolicy.Customized listed -> {
-        out.writeByte(POLICY_CUSTOMIZED);
-        out.writeInt(listed.delaysMs().size());
-        for (long delayMs : listed.delaysMs()) {
-          out.writeLong(delayMs);
-        }
-      }
+      case RetryPolicy.Levels _ -> out.int8(POLICY_LEVELS);
+      case RetryPolicy.Exponential(long initialMs, long maxMs, long multiplier) ->
+          out.int8(POLICY_EXPONENTIAL).int64(initialMs).int64(maxMs).int64(multiplier);
+      case RetryPolicy.Customized(List<Long> delaysMs) ->
+          out.int8(POLICY_CUSTOMIZED).list32(delaysMs, (delayMs, _) -> out.int64(delayMs));
     }
   }
 
-  private static RetryPolicy readPolicy(DataInputStream in) throws IOException {
-    int kind = in.readByte();
+  private static RetryPolicy readPolicy(ByteReader in) {
+    int kind = in.uint8();
     return switch (kind) {
       case POLICY_LEVELS -> RetryPolicy.LEVELS;
-      case POLICY_EXPONENTIAL ->
-          new RetryPolicy.Exponential(in.readLong(), in.readLong(), in.readLong());
-      case POLICY_CUSTOMIZED -> {
-        List<Long> delaysMs = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-          delaysMs.add(in.readLong());
-        }
-        yield new RetryPolicy.Customized(delaysMs);
-      }
-      default -> throw new IOException("there is no retry policy of kind " + kind);
+      case POLICY_EXPONENTIAL -> new RetryPolicy.Exponential(in.int64(), in.int64(), in.int64());
+      case POLICY_CUSTOMIZED -> new RetryPolicy.Customized(in.list32(ByteReader::int64));
+      default -> throw in.malformed("there is no retry policy of kind " + kind);
     };
   }
 }

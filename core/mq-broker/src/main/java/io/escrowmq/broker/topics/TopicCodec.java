@@ -1,6 +1,7 @@
 package io.escrowmq.broker.topics;
 
-import io.escrowmq.broker.runtime.RowFields;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
@@ -23,33 +24,18 @@ final class TopicCodec {
   }
 
   static Bytes value(TopicConfig topic) {
-    return new RowFields("topic " + topic.name())
-        .write(out -> {
-          out.writeByte(VERSION);
-          out.writeInt(topic.readQueues());
-          out.writeInt(topic.writeQueues());
-          out.writeInt(topic.permission());
-          out.writeInt(topic.systemFlag());
-          out.writeBoolean(topic.ordered());
-          GroupCodec.write(topic.attributes(), out);
-        });
+    ByteWriter out = new ByteWriter().int8(VERSION);
+    out.int32(topic.readQueues()).int32(topic.writeQueues());
+    out.int32(topic.permission()).int32(topic.systemFlag()).bool(topic.ordered());
+    GroupCodec.write(topic.attributes(), out);
+    return Bytes.wrap(out.toArray());
   }
 
   static TopicConfig decode(TableRow row) {
     String name = row.key().asUtf8();
-    return new RowFields("configuration of topic " + name)
-        .read(
-            row,
-            in -> {
-              RowFields.requireKnown("topic " + name, in.readByte(), VERSION);
-              return new TopicConfig(
-                  name,
-                  in.readInt(),
-                  in.readInt(),
-                  in.readInt(),
-                  in.readInt(),
-                  in.readBoolean(),
-                  GroupCodec.read(in));
-            });
+    ByteReader in = ByteReader.ofRow("topic " + name, row.value().toArray());
+    in.rowVersion(VERSION);
+    return new TopicConfig(
+        name, in.int32(), in.int32(), in.int32(), in.int32(), in.bool(), GroupCodec.read(in));
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
-import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ final class PopRowsTest {
     attempts.put(0L, 0);
     attempts.put(Long.MAX_VALUE - 1, Integer.MAX_VALUE);
     byte[] bytes = PopRows.encode(new Lease(ID, Long.MAX_VALUE, 0, "ä", attempts)).toArray();
-    Lease read = PopRows.decode(ID, ByteBuffer.wrap(bytes), TIME);
+    Lease read = PopRows.decode(ID, bytes, TIME);
     assertThat(read.attempts()).isEqualTo(attempts);
     assertThat(read.visibleAtMs()).isEqualTo(Long.MAX_VALUE);
     assertThat(read.attemptId()).isEqualTo("ä");
@@ -39,7 +38,7 @@ final class PopRowsTest {
 
   @Test
   void anotherFormatIsNotGuessed() {
-    assertThatThrownBy(() -> PopRows.decode(ID, ByteBuffer.wrap(new byte[] {2, 0, 0}), TIME))
+    assertThatThrownBy(() -> PopRows.decode(ID, new byte[] {2, 0, 0}, TIME))
         .hasMessageContaining("format 2");
   }
 }

@@ -11,7 +11,6 @@ import io.escrowmq.spi.storage.TableRow;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Pins the stored bytes of topics and consumer groups. */
@@ -47,12 +46,11 @@ final class ConfigRowFormatTest {
             "01 00000000000003e8 0000000000001000 0000000000000002",
             new RetryPolicy.Customized(List.of(1000L, 4096L)),
             "02 00000002 00000000000003e8 0000000000001000")
-        .forEach(
-            (policy, hex) -> {
-              TableRow row = row("03" + GROUP_SETTINGS + hex);
-              assertThat(GroupCodec.value(group(policy), 7)).isEqualTo(row.value());
-              assertThat(GroupCodec.decode(row)).isEqualTo(group(policy));
-            });
+        .forEach((policy, hex) -> {
+          TableRow row = row("03" + GROUP_SETTINGS + hex);
+          assertThat(GroupCodec.value(group(policy), 7)).isEqualTo(row.value());
+          assertThat(GroupCodec.decode(row)).isEqualTo(group(policy));
+        });
   }
 
   @Test

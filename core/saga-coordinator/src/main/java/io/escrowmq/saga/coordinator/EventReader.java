@@ -2,12 +2,11 @@ package io.escrowmq.saga.coordinator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.Packing;
 import io.escrowmq.json.reader.JsonObject;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.MessageFormat;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.InflaterInputStream;
 
 /** Reads starts and answers ({@code docs/formats/sagas.md}). Stateless. */
 public final class EventReader {
@@ -34,7 +32,6 @@ public final class EventReader {
   private static final long LEAST_WITHIN_MS = 1_000;
   private static final long MOST_WITHIN_MS = Duration.ofDays(30).toMillis();
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|-]{1,100}");
-  private static final int ZLIB = 0x78;
   private static final String NULL = "null";
 
   private EventReader() {}
@@ -76,13 +73,11 @@ public final class EventReader {
   }
 
   private static ByteBuffer unpacked(ByteBuffer body) {
-    byte[] packed = new byte[body.remaining()];
-    body.duplicate().get(packed);
-    if (packed.length == 0 || packed[0] != ZLIB) {
+    if (!Packing.isZlib(body)) {
       throw new IllegalArgumentException("the message is compressed, and not with zlib");
     }
-    try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(packed))) {
-      return ByteBuffer.wrap(in.readNBytes(MOST_BYTES + 1));
+    try {
+      return ByteBuffer.wrap(Packing.ZLIB.prefix(body, MOST_BYTES + 1));
     } catch (IOException e) {
       throw new IllegalArgumentException("the message cannot be unpacked", e);
     }

@@ -1,11 +1,10 @@
 package io.escrowmq.saga.coordinator;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.sagas.SagaDetails;
 import io.escrowmq.spi.protocol.sagas.SagaWish;
 import io.escrowmq.spi.protocol.sagas.StepState;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,26 +14,20 @@ public final class SagaRow {
 
   private SagaRow() {}
 
-  public static void write(Saga saga, DataOutputStream out) throws IOException {
-    out.writeByte(VERSION);
+  public static byte[] write(Saga saga) {
+    ByteWriter out = new ByteWriter(512).int8(VERSION);
     Saga.Origin origin = saga.origin;
     texts(out, origin.id(), origin.name(), origin.key(), origin.secret(), origin.digest());
-    out.writeLong(origin.startedAtMs());
-    out.writeByte(saga.steps.size());
-    for (Step step : saga.steps) {
-      write(step, out);
-    }
+    out.int64(origin.startedAtMs()).int8(saga.steps.size());
+    saga.steps.forEach(step -> write(step, out));
     texts(out, saga.phase.name(), saga.causeStep, saga.cause);
-    out.writeLong(saga.endedAtMs);
-    out.writeLong(saga.wakeAtMs);
-    out.writeBoolean(saga.contradicted);
-    out.writeByte(saga.notes.size());
+    out.int64(saga.endedAtMs).int64(saga.wakeAtMs).bool(saga.contradicted).int8(saga.notes.size());
     for (SagaDetails.Note note : saga.notes) {
-      out.writeLong(note.atMs());
+      out.int64(note.atMs());
       texts(out, note.event().name(), note.step(), note.text());
     }
     SagaDetails.Proposal proposal = saga.proposal;
-    out.writeBoolean(proposal != null);
+    out.bool(proposal != null);
     if (proposal != null) {
       SagaWish wish = proposal.wish();
       texts(
@@ -44,30 +37,21 @@ public final class SagaRow {
           wish.answer(),
           proposal.operator(),
           proposal.reason());
-      out.writeLong(proposal.atMs());
-      out.writeLong(proposal.untilMs());
+      out.int64(proposal.atMs()).int64(proposal.untilMs());
     }
+    return out.toArray();
   }
 
-  private static void write(Step step, DataOutputStream out) throws IOException {
-    out.writeUTF(step.name());
-    out.writeByte(step.plan.stage());
-    out.writeUTF(step.plan.place().name());
-    out.writeBoolean(step.plan.composed());
-    out.writeLong(step.plan.withinMs());
-    out.writeUTF(step.state.name());
-    out.writeLong(step.sinceMs);
-    out.writeLong(step.sendAtMs);
-    out.writeInt(step.failures);
-    out.writeByte(step.marks.size());
-    for (Step.Mark mark : step.marks) {
-      out.writeUTF(mark.name());
-    }
+  private static void write(Step step, ByteWriter out) {
+    out.modifiedUtf8(step.name()).int8(step.plan.stage()).modifiedUtf8(step.plan.place().name());
+    out.bool(step.plan.composed()).int64(step.plan.withinMs()).modifiedUtf8(step.state.name());
+    out.int64(step.sinceMs).int64(step.sendAtMs).int32(step.failures).int8(step.marks.size());
+    step.marks.forEach(mark -> out.modifiedUtf8(mark.name()));
   }
 
-  private static void texts(DataOutputStream out, String... texts) throws IOException {
+  private static void texts(ByteWriter out, String... texts) {
     for (String text : texts) {
-      out.writeUTF(text);
+      out.modifiedUtf8(text);
     }
   }
 
@@ -76,54 +60,60 @@ public final class SagaRow {
    *
    * @throws IllegalStateException if a newer server wrote it in another way
    */
-  public static Saga read(DataInputStream in) throws IOException {
-    int version = in.readUnsignedByte();
-    if (version > VERSION) {
-      throw new IllegalStateException(
-          "a saga was stored by a newer server (format " + version + "); start that version");
-    }
+  public static Saga read(byte[] row) {
+    ByteReader in = ByteReader.ofRow("a saga", row);
+    in.rowVersion(VERSION);
     Saga.Origin origin =
         new Saga.Origin(
-            in.readUTF(), in.readUTF(), in.readUTF(), in.readUTF(), in.readUTF(), in.readLong());
+            in.modifiedUtf8(),
+            in.modifiedUtf8(),
+            in.modifiedUtf8(),
+            in.modifiedUtf8(),
+            in.modifiedUtf8(),
+            in.int64());
     List<Step> steps = new ArrayList<>();
-    for (int left = in.readUnsignedByte(); left > 0; left--) {
+    for (int left = in.uint8(); left > 0; left--) {
       steps.add(step(steps.size(), in));
     }
     Saga saga = new Saga(origin, steps);
-    saga.phase = Saga.Phase.valueOf(in.readUTF());
-    saga.causeStep = in.readUTF();
-    saga.cause = in.readUTF();
-    saga.endedAtMs = in.readLong();
-    saga.wakeAtMs = in.readLong();
-    saga.contradicted = in.readBoolean();
-    for (int left = in.readUnsignedByte(); left > 0; left--) {
+    saga.phase = Saga.Phase.valueOf(in.modifiedUtf8());
+    saga.causeStep = in.modifiedUtf8();
+    saga.cause = in.modifiedUtf8();
+    saga.endedAtMs = in.int64();
+    saga.wakeAtMs = in.int64();
+    saga.contradicted = in.bool();
+    for (int left = in.uint8(); left > 0; left--) {
       saga.notes.add(
           new SagaDetails.Note(
-              in.readLong(), SagaDetails.Event.valueOf(in.readUTF()), in.readUTF(), in.readUTF()));
+              in.int64(),
+              SagaDetails.Event.valueOf(in.modifiedUtf8()),
+              in.modifiedUtf8(),
+              in.modifiedUtf8()));
     }
-    if (in.readBoolean()) {
-      SagaWish wish = new SagaWish(SagaWish.Kind.valueOf(in.readUTF()), in.readUTF(), in.readUTF());
+    if (in.bool()) {
+      SagaWish wish =
+          new SagaWish(
+              SagaWish.Kind.valueOf(in.modifiedUtf8()), in.modifiedUtf8(), in.modifiedUtf8());
       saga.proposal =
-          new SagaDetails.Proposal(wish, in.readUTF(), in.readUTF(), in.readLong(), in.readLong());
+          new SagaDetails.Proposal(
+              wish, in.modifiedUtf8(), in.modifiedUtf8(), in.int64(), in.int64());
     }
     return saga;
   }
 
-  private static Step step(int number, DataInputStream in) throws IOException {
+  private static Step step(int number, ByteReader in) {
     StepPlan plan =
         new StepPlan(
-            in.readUTF(),
-            in.readUnsignedByte(),
-            StepPlan.Place.valueOf(in.readUTF()),
-            in.readBoolean(),
-            in.readLong());
-    Step step = new Step(number, plan, StepState.valueOf(in.readUTF()));
-    step.sinceMs = in.readLong();
-    step.sendAtMs = in.readLong();
-    step.failures = in.readInt();
-    for (int left = in.readUnsignedByte(); left > 0; left--) {
-      step.marks.add(Step.Mark.valueOf(in.readUTF()));
-    }
+            in.modifiedUtf8(),
+            in.uint8(),
+            StepPlan.Place.valueOf(in.modifiedUtf8()),
+            in.bool(),
+            in.int64());
+    Step step = new Step(number, plan, StepState.valueOf(in.modifiedUtf8()));
+    step.sinceMs = in.int64();
+    step.sendAtMs = in.int64();
+    step.failures = in.int32();
+    step.marks.addAll(in.list(in.uint8(), _ -> Step.Mark.valueOf(in.modifiedUtf8())));
     return step;
   }
 }

@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.protocol.sagas.SagaWish;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
@@ -46,17 +41,11 @@ final class SagaRowTest {
     return saga;
   }
 
-  private static Saga read(byte[] row) throws IOException {
-    return SagaRow.read(new DataInputStream(new ByteArrayInputStream(row)));
-  }
-
   @Test
-  void aSagaOfTheFirstFormatGoesOn() throws IOException {
-    ByteArrayOutputStream written = new ByteArrayOutputStream();
-    SagaRow.write(proposed(), new DataOutputStream(written));
-    assertThat(Base64.getEncoder().encodeToString(written.toByteArray())).isEqualTo(FORMAT_1);
+  void aSagaOfTheFirstFormatGoesOn() {
+    assertThat(Base64.getEncoder().encodeToString(SagaRow.write(proposed()))).isEqualTo(FORMAT_1);
 
-    Saga saga = read(Base64.getDecoder().decode(FORMAT_1));
+    Saga saga = SagaRow.read(Base64.getDecoder().decode(FORMAT_1));
     assertThat(saga).usingRecursiveComparison().isEqualTo(proposed());
     assertThat(new Turn(saga, _ -> Optional.of("1"), 3_000).tick(0).letters())
         .singleElement()
@@ -71,6 +60,6 @@ final class SagaRowTest {
 
   @Test
   void aNewerFormatIsRefused() {
-    assertThatThrownBy(() -> read(new byte[] {2})).hasMessageContaining("newer server");
+    assertThatThrownBy(() -> SagaRow.read(new byte[] {2})).hasMessageContaining("newer server");
   }
 }

@@ -1,5 +1,7 @@
 package io.escrowmq.stream.coordinator;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**

@@ -3,6 +3,7 @@ package io.escrowmq.stream.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.escrowmq.codec.ByteReader;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -15,98 +15,51 @@ final class JsonLayout {
   private static final int MOST_GROWTH = 8;
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final String text;
-  private final StringBuilder out = new StringBuilder();
-  private int depth;
-
-  private JsonLayout(String text) {
-    this.text = text;
-  }
+  private JsonLayout() {}
 
   /** Empty if the text is no object and no array, or is nested so deeply that lines do not help. */
   static Optional<String> of(String text) {
     String trimmed = text.strip();
-    boolean structure = trimmed.startsWith("{") || trimmed.startsWith("[");
-    return structure && isJson(trimmed) ? new JsonLayout(trimmed).laidOut() : Optional.empty();
-  }
-
-  private static boolean isJson(String text) {
-    int open = 0;
-    boolean ended = false;
-    try (JsonParser parser = JSON.createParser(text)) {
-      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        if (ended) {
-          return false; // a second value
-        }
-        open += token.isStructStart() ? 1 : 0;
-        open -= token.isStructEnd() ? 1 : 0;
-        ended = open == 0;
-      }
-      return ended;
+    if (!trimmed.startsWith("{") && !trimmed.startsWith("[")) {
+      return Optional.empty();
+    }
+    try (JsonParser parser = JSON.createParser(trimmed.toCharArray())) {
+      return layOut(trimmed, parser);
     } catch (JacksonException _) {
-      return false;
+      return Optional.empty();
     }
   }
 
-  private Optional<String> laidOut() {
-    int at = 0;
-    while (at < text.length()) {
-      if (out.length() > MOST_GROWTH * text.length()) {
-        return Optional.empty();
+  private static Optional<String> layOut(String text, JsonParser parser) {
+    StringBuilder out = new StringBuilder();
+    JsonToken token = parser.nextToken();
+    int from = 0;
+    int depth = 1;
+    while (depth > 0 && out.length() <= MOST_GROWTH * text.length()) {
+      JsonToken next = parser.nextToken();
+      int to = (int) parser.currentTokenLocation().getCharOffset();
+      boolean comma = copyToken(text.substring(from, to).strip(), out);
+      depth -= next.isStructEnd() ? 1 : 0;
+      // An empty object or array stays on one line.
+      if (comma || token.isStructStart() != next.isStructEnd()) {
+        out.append('\n').repeat(' ', 2 * depth);
       }
-      char c = text.charAt(at);
-      if (c == '"') {
-        int end = endOfString(at);
-        out.append(text, at, end);
-        at = end;
-      } else {
-        at = structure(c, at);
-      }
+      depth += next.isStructStart() ? 1 : 0;
+      token = next;
+      from = to;
     }
-    return Optional.of(out.toString());
+    boolean complete = depth == 0 && from == text.length() - 1;
+    return complete ? Optional.of(out.append(text.charAt(from)).toString()) : Optional.empty();
   }
 
-  /** Writes a character outside of strings and returns where to go on. */
-  private int structure(char c, int at) {
-    switch (c) {
-      case '{', '[' -> {
-        int next = afterBlanks(at + 1);
-        if (text.charAt(next) == '}' || text.charAt(next) == ']') {
-          out.append(c).append(text.charAt(next));
-          return next + 1;
-        }
-        depth++;
-        newLine(c);
-      }
-      case '}', ']' -> {
-        depth--;
-        out.append('\n').repeat(' ', 2 * depth).append(c);
-      }
-      case ',' -> newLine(c);
-      case ':' -> out.append(": ");
-      case ' ', '\t', '\r', '\n' -> {}
-      default -> out.append(c);
+  /** Copies a token's source text and its separator. Returns whether the separator is a comma. */
+  private static boolean copyToken(String source, StringBuilder out) {
+    boolean comma = source.endsWith(",");
+    if (comma || source.endsWith(":")) {
+      out.append(source.substring(0, source.length() - 1).strip()).append(comma ? "," : ": ");
+    } else {
+      out.append(source);
     }
-    return at + 1;
-  }
-
-  private void newLine(char after) {
-    out.append(after).append('\n').repeat(' ', 2 * depth);
-  }
-
-  private int afterBlanks(int from) {
-    int at = from;
-    while (Character.isWhitespace(text.charAt(at))) {
-      at++;
-    }
-    return at;
-  }
-
-  private int endOfString(int from) {
-    int at = from + 1;
-    while (text.charAt(at) != '"') {
-      at += text.charAt(at) == '\\' ? 2 : 1;
-    }
-    return at + 1;
+    return comma;
   }
 }

@@ -95,7 +95,7 @@ public final class Attachment {
 
   private Bytes keyOf(int packetId) {
     Session.Identity identity = session.identity;
-    return Bytes.wrap(identity.key().below(identity.incarnation()).number(packetId, 2).toArray());
+    return Bytes.wrap(identity.key().below(identity.incarnation()).int16(packetId).toArray());
   }
 
   private static <T> CompletionStage<T> gone() {

@@ -84,7 +84,7 @@ final class FormatTest {
   @Test
   void keys() {
     SessionKey key = new SessionKey("u", "c");
-    Bytes received = Bytes.wrap(key.below(-2).number(258, 2).toArray());
+    Bytes received = Bytes.wrap(key.below(-2).int16(258).toArray());
 
     assertThat(key.bytes()).isEqualTo(hex("75 00 63"));
     assertThat(received).isEqualTo(hex("75 00 63 00 fffffffffffffffe 0102"));

@@ -3,9 +3,9 @@ package io.escrowmq.device.topics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.device.topics.messages.Envelope;
 import io.escrowmq.device.topics.messages.Extras;
-import io.escrowmq.device.topics.messages.FieldWriter;
 import io.escrowmq.device.topics.messages.Publication;
 import io.escrowmq.device.topics.messages.StoredForm;
 import io.escrowmq.spi.protocol.DevicePaths;
@@ -73,7 +73,7 @@ final class StoredFormTest {
   void anEnvelopeMayBeCutOrChangedAnywhere() {
     Extras extras =
         new Extras(1, true, "t", "r", Bytes.utf8("c"), List.of(new Extras.Property("n", "v")));
-    byte[] whole = new Envelope(1, true, 2, extras).write(new FieldWriter()).toArray();
+    byte[] whole = new Envelope(1, true, 2, extras).write(new ByteWriter()).toArray();
     for (int at = 0; at < whole.length; at++) {
       check(Arrays.copyOf(whole, at));
       for (int value : List.of(0, (int) '#', 0xFF)) {

@@ -2,6 +2,7 @@ package io.escrowmq.protocol.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.escrowmq.codec.Packing;
 import io.escrowmq.protocol.grpc.v2.DeadLetterQueue;
 import io.escrowmq.protocol.grpc.v2.Digest;
 import io.escrowmq.protocol.grpc.v2.DigestType;
@@ -9,7 +10,6 @@ import io.escrowmq.protocol.grpc.v2.Encoding;
 import io.escrowmq.protocol.grpc.v2.Message;
 import io.escrowmq.protocol.grpc.v2.MessageType;
 import io.escrowmq.protocol.grpc.v2.SystemProperties;
-import io.escrowmq.protocol.net.Packing;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.MessageFormat;
@@ -28,13 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** Stored messages in this protocol's form. */
 final class DeliveredMessage {
 
-  private static final int ZLIB = 0x78;
-
   /** Clients send at most this, unless somebody told them to send more. */
   private static final int USUAL_PLAIN_BYTES = SettingsAnswer.MAX_BODY_BYTES;
-
-  /** More than this is no message but an attempt to fill the memory. */
-  private static final int MOST_PLAIN_BYTES = 16 * 1024 * 1024;
 
   private DeliveredMessage() {}
 
@@ -156,14 +151,14 @@ final class DeliveredMessage {
    * client of this one can read. Null if it is something else, broken, or too much.
    */
   private static @Nullable ByteBuffer inflated(ByteBuffer body, CallMemory memory) {
-    if (body.remaining() < 2 || (body.get(body.position()) & 0xFF) != ZLIB) {
+    if (!Packing.isZlib(body)) {
       return null;
     }
     try {
-      long length = Packing.ZLIB.length(body, MOST_PLAIN_BYTES);
+      long length = Packing.ZLIB.length(body, Packing.MAX_BODY_BYTES);
       boolean fits =
           length <= USUAL_PLAIN_BYTES
-              || (length <= MOST_PLAIN_BYTES && memory.hasRoomToAnswer(length));
+              || (length <= Packing.MAX_BODY_BYTES && memory.hasRoomToAnswer(length));
       return fits ? ByteBuffer.wrap(Packing.ZLIB.unpack(body, (int) length)) : null;
     } catch (IOException _) {
       return null;

@@ -1,9 +1,9 @@
 package io.escrowmq.protocol.grpc;
 
+import io.escrowmq.codec.Packing;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.grpc.v2.Encoding;
 import io.escrowmq.protocol.grpc.v2.Message;
-import io.escrowmq.protocol.net.Packing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -3,8 +3,8 @@ package io.escrowmq.protocol.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.escrowmq.codec.Packing;
 import io.escrowmq.protocol.grpc.v2.Code;
-import io.escrowmq.protocol.net.Packing;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.storage.QueueId;

@@ -1,10 +1,10 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.codec.ByteReader;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.StreamServices;
-import io.escrowmq.stream.coordinator.ByteReader;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadEvents;

@@ -3,6 +3,14 @@ package io.escrowmq.storage.jdbc.rows;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /**
  * Message properties as people and databases write JSON: one flat object; values are texts, numbers
@@ -10,88 +18,53 @@ import java.util.Map;
  */
 public final class JsonProperties {
 
-  private static final String BLANKS = " \t\r\n";
-  private static final String ENDS = ",}" + BLANKS;
+  /** Lenient about strings, because applications build the text in SQL. */
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+          .enable(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER)
+          .enable(JsonReadFeature.ALLOW_LEADING_ZEROS_FOR_NUMBERS)
+          .enable(JsonReadFeature.ALLOW_LEADING_DECIMAL_POINT_FOR_NUMBERS)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNameLength(Integer.MAX_VALUE)
+                  .maxNumberLength(Integer.MAX_VALUE)
+                  .build())
+          .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+          .build();
 
-  private final String json;
-  private int at;
-
-  JsonProperties(String json) {
-    this.json = json;
-  }
+  private JsonProperties() {}
 
   /** The properties in the order of the text; what is wrong with them is an illegal argument. */
   public static Map<String, String> read(String json) {
-    return new JsonProperties(json).object();
-  }
-
-  private Map<String, String> object() {
     Map<String, String> properties = new LinkedHashMap<>();
-    expect('{');
-    if (next() == '}') {
-      return properties;
-    }
-    while (true) {
-      String name = plain(string());
-      expect(':');
-      String value = next() == '"' ? string() : literal(name);
-      if (!value.equals("null") || json.charAt(at - 1) == '"') {
-        properties.put(name, plain(value));
-      }
-      if (next() == '}') {
-        return properties;
-      }
-      expect(',');
-    }
+    forEach(
+        json,
+        (name, value) -> {
+          if (!value.currentToken().isScalarValue()) {
+            throw new IllegalArgumentException(
+                "the property " + name + " is not a text or a number");
+          }
+          if (!value.hasToken(JsonToken.VALUE_NULL)) {
+            properties.put(plain(name), plain(value.getString()));
+          }
+        });
+    return properties;
   }
 
-  private String literal(String name) {
-    int begin = at;
-    while (at < json.length() && ENDS.indexOf(json.charAt(at)) < 0) {
-      at++;
-    }
-    String value = json.substring(begin, at);
-    if (value.isEmpty() || "{[".indexOf(value.charAt(0)) >= 0) {
-      throw new IllegalArgumentException("the property " + name + " is not a text or a number");
-    }
-    return value;
-  }
-
-  private String string() {
-    StringBuilder text = new StringBuilder();
-    copyString(text);
-    return text.toString();
-  }
-
-  /** Adds what the next quotation marks enclose. */
-  void copyString(StringBuilder text) {
-    expect('"');
-    int begin = at;
-    for (char c = take(); c != '"'; c = take()) {
-      if (c == '\\') {
-        text.append(json, begin, at - 1).append(escaped());
-        begin = at;
+  /** Calls the action with each member's name and the parser, positioned at the member's value. */
+  static void forEach(String json, BiConsumer<String, JsonParser> action) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        throw new IllegalArgumentException("the properties are not a JSON object");
       }
-    }
-    text.append(json, begin, at - 1);
-  }
-
-  private char escaped() {
-    char kind = take();
-    return switch (kind) {
-      case 'n' -> '\n';
-      case 't' -> '\t';
-      case 'r' -> '\r';
-      case 'b' -> '\b';
-      case 'f' -> '\f';
-      case 'u' -> {
-        int end = Math.min(at + 4, json.length());
-        char c = (char) Integer.parseInt(json.substring(at, end), 16);
-        at = end;
-        yield c;
+      while (parser.nextValue() != JsonToken.END_OBJECT) {
+        action.accept(parser.currentName(), parser);
       }
-      default -> kind;
-    };
+    } catch (JacksonException e) {
+      throw new IllegalArgumentException(
+          "the properties are not valid JSON: " + e.getOriginalMessage(), e);
+    }
   }
 
   private static String plain(String text) {
@@ -101,30 +74,5 @@ public final class JsonProperties {
           "a property has a character that ends properties (U+0001 or U+0002)");
     }
     return text;
-  }
-
-  void expect(char wanted) {
-    if (next() != wanted) {
-      throw new IllegalArgumentException("the properties have no " + wanted + " at " + at);
-    }
-    at++;
-  }
-
-  /** The next character that is not blank. */
-  char next() {
-    while (at < json.length() && BLANKS.indexOf(json.charAt(at)) >= 0) {
-      at++;
-    }
-    if (at >= json.length()) {
-      throw new IllegalArgumentException("the properties end early");
-    }
-    return json.charAt(at);
-  }
-
-  private char take() {
-    if (at >= json.length()) {
-      throw new IllegalArgumentException("the properties end early");
-    }
-    return json.charAt(at++);
   }
 }

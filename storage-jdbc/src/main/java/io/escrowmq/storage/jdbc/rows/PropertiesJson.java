@@ -1,16 +1,15 @@
 package io.escrowmq.storage.jdbc.rows;
 
+import io.escrowmq.codec.JsonStrings;
 import io.escrowmq.spi.storage.MessageProperties;
-import java.util.Locale;
 import java.util.Map;
+import tools.jackson.core.JsonToken;
 
 /**
  * Message properties as one JSON object with text values, in the order of the message. Control
  * characters are escaped, so that every database takes the text.
  */
 public final class PropertiesJson {
-
-  private static final int FIRST_PRINTABLE = 0x20;
 
   private PropertiesJson() {}
 
@@ -21,9 +20,9 @@ public final class PropertiesJson {
       if (json.length() > 1) {
         json.append(',');
       }
-      quote(json, name);
+      JsonStrings.quote(json, name);
       json.append(':');
-      quote(json, value);
+      JsonStrings.quote(json, value);
     });
     return json.append('}').toString();
   }
@@ -36,37 +35,19 @@ public final class PropertiesJson {
   /** The same in the text form of messages, without a map in between. */
   static String toText(String json) {
     StringBuilder text = new StringBuilder(json.length());
-    JsonProperties properties = new JsonProperties(json);
     try {
-      properties.expect('{');
-      while (properties.next() != '}') {
-        if (!text.isEmpty()) {
-          properties.expect(',');
-        }
-        properties.copyString(text);
-        properties.expect(':');
-        text.append(MessageProperties.NAME_END);
-        properties.copyString(text);
-        text.append(MessageProperties.VALUE_END);
-      }
+      JsonProperties.forEach(
+          json,
+          (name, value) -> {
+            if (!value.hasToken(JsonToken.VALUE_STRING)) {
+              throw new IllegalArgumentException("the property " + name + " is not a string");
+            }
+            text.append(name).append(MessageProperties.NAME_END);
+            text.append(value.getString()).append(MessageProperties.VALUE_END);
+          });
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(e.getMessage() + ": " + json, e);
     }
     return text.toString();
-  }
-
-  private static void quote(StringBuilder json, String text) {
-    json.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '"' || c == '\\') {
-        json.append('\\').append(c);
-      } else if (c < FIRST_PRINTABLE) {
-        json.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-      } else {
-        json.append(c);
-      }
-    }
-    json.append('"');
   }
 }

@@ -2,10 +2,10 @@ package io.escrowmq.device.topics.messages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.storage.Bytes;
-import java.nio.BufferUnderflowException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ public record Envelope(int qos, boolean retain, long publisher, Extras extras) {
   private static final int CORRELATION = 0x80;
 
   /** Adds its bytes. */
-  public FieldWriter write(FieldWriter out) {
+  public ByteWriter write(ByteWriter out) {
     boolean expires = extras.expirySeconds() != Extras.FOR_EVER;
     String type = extras.contentType();
     String response = extras.responseTopic();
@@ -43,21 +43,21 @@ public record Envelope(int qos, boolean retain, long publisher, Extras extras) {
             | bit(type != null, CONTENT_TYPE)
             | bit(response != null, RESPONSE_TOPIC)
             | bit(correlation != null, CORRELATION);
-    out.number(FORMAT, 1).number(flags, 1).number(publisher, 8);
+    out.int8(FORMAT).int8(flags).int64(publisher);
     if (expires) {
-      out.number(extras.expirySeconds(), 4);
+      out.int32(extras.expirySeconds());
     }
     if (type != null) {
-      out.text(type);
+      out.text16(type);
     }
     if (response != null) {
-      out.text(response);
+      out.text16(response);
     }
     if (correlation != null) {
-      out.binary(correlation.toArray());
+      out.bytes16(correlation.toArray());
     }
-    out.number(extras.properties().size(), 4);
-    extras.properties().forEach(property -> out.text(property.name()).text(property.value()));
+    out.int32(extras.properties().size());
+    extras.properties().forEach(property -> out.text16(property.name()).text16(property.value()));
     return out;
   }
 
@@ -69,24 +69,21 @@ public record Envelope(int qos, boolean retain, long publisher, Extras extras) {
    * Reads one. A producer of another protocol can write anything there, so its texts are made fit
    * for clients.
    *
-   * @throws IllegalArgumentException if it has another format
-   * @throws BufferUnderflowException if it is cut
+   * @throws IllegalArgumentException if the envelope is truncated or has another format
    */
-  public static Envelope read(FieldReader in) {
-    int format = in.small(1);
+  public static Envelope read(ByteReader in) {
+    int format = in.uint8();
     if (format != FORMAT) {
       throw new IllegalArgumentException("an envelope of format " + format);
     }
-    int flags = in.small(1);
-    long publisher = in.number(8);
-    long expiry = (flags & EXPIRY) == 0 ? Extras.FOR_EVER : in.number(4);
-    String type = (flags & CONTENT_TYPE) == 0 ? null : printable(in.text());
-    String response = (flags & RESPONSE_TOPIC) == 0 ? null : responseTopic(in.text());
-    Bytes correlation = (flags & CORRELATION) == 0 ? null : Bytes.wrap(in.binary());
-    List<Extras.Property> properties = new ArrayList<>();
-    for (long left = in.number(4); left > 0; left--) {
-      properties.add(new Extras.Property(printable(in.text()), printable(in.text())));
-    }
+    int flags = in.uint8();
+    long publisher = in.int64();
+    long expiry = (flags & EXPIRY) == 0 ? Extras.FOR_EVER : in.uint32();
+    String type = (flags & CONTENT_TYPE) == 0 ? null : printable(in.text16());
+    String response = (flags & RESPONSE_TOPIC) == 0 ? null : responseTopic(in.text16());
+    Bytes correlation = (flags & CORRELATION) == 0 ? null : Bytes.wrap(in.bytes16());
+    List<Extras.Property> properties =
+        in.list32(_ -> new Extras.Property(printable(in.text16()), printable(in.text16())));
     return new Envelope(
         Math.min(2, flags & QOS),
         (flags & RETAIN) != 0,

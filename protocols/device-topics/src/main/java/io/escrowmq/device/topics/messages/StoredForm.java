@@ -1,6 +1,8 @@
 package io.escrowmq.device.topics.messages;
 
-import io.escrowmq.protocol.net.Packing;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.codec.Packing;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -12,7 +14,6 @@ import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -38,12 +39,6 @@ public final class StoredForm {
 
   private static final String PRODUCER_GROUP = "devices";
 
-  /** More than this is no message but an attempt to fill the memory. */
-  private static final int MOST_UNPACKED_BYTES = 16 << 20;
-
-  private static final int ZSTD = 0x28B52FFD;
-  private static final int LZ4 = 0x04224D18;
-
   private StoredForm() {}
 
   /**
@@ -67,7 +62,7 @@ public final class StoredForm {
     Extras extras = plain ? message.extras().with(List.of()) : message.extras();
     byte[] envelope =
         new Envelope(message.qos(), message.retain(), publisher, extras)
-            .write(new FieldWriter())
+            .write(new ByteWriter())
             .toArray();
     stored.put(PropertyNames.DEVICE, Base64.getEncoder().withoutPadding().encodeToString(envelope));
     return new SendRequestBuilder(DevicePaths.topicOf(message.path()))
@@ -122,8 +117,8 @@ public final class StoredForm {
       return Envelope.FOREIGN;
     }
     try {
-      return Envelope.read(new FieldReader(Base64.getDecoder().decode(text)));
-    } catch (IllegalArgumentException | BufferUnderflowException _) {
+      return Envelope.read(new ByteReader(Base64.getDecoder().decode(text)));
+    } catch (IllegalArgumentException _) {
       // No device wrote it: the message is another protocol's, whatever it calls its properties.
       return Envelope.FOREIGN;
     }
@@ -147,19 +142,13 @@ public final class StoredForm {
   private static ByteBuffer unpacked(ByteBuffer body, List<Extras.Property> properties) {
     String packing;
     try {
-      long length = Packing.ZLIB.length(body.duplicate(), MOST_UNPACKED_BYTES);
-      if (length <= MOST_UNPACKED_BYTES) {
-        return ByteBuffer.wrap(Packing.ZLIB.unpack(body.duplicate(), (int) length));
+      long length = Packing.ZLIB.length(body, Packing.MAX_BODY_BYTES);
+      if (length <= Packing.MAX_BODY_BYTES) {
+        return ByteBuffer.wrap(Packing.ZLIB.unpack(body, (int) length));
       }
       packing = "zlib";
     } catch (IOException _) {
-      int mark = body.remaining() < Integer.BYTES ? 0 : body.getInt(body.position());
-      packing =
-          switch (mark) {
-            case ZSTD -> "zstd";
-            case LZ4 -> "lz4";
-            default -> "unknown";
-          };
+      packing = Packing.unsupportedFormat(body);
     }
     properties.add(new Extras.Property(PACKED, packing));
     return body;

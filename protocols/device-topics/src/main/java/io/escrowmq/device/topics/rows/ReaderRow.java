@@ -1,7 +1,7 @@
 package io.escrowmq.device.topics.rows;
 
-import io.escrowmq.device.topics.messages.FieldReader;
-import io.escrowmq.device.topics.messages.FieldWriter;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
@@ -14,12 +14,12 @@ public record ReaderRow(QueueId queue, long offset) {
 
   /** The key of its row. */
   public Bytes key() {
-    return Bytes.wrap(new FieldWriter().text(queue.topic()).number(queue.queue(), 4).toArray());
+    return Bytes.wrap(new ByteWriter().text16(queue.topic()).int32(queue.queue()).toArray());
   }
 
   /** The value of its row. */
   public Bytes value() {
-    return Bytes.wrap(new FieldWriter().number(FORMAT, 1).number(offset, 8).toArray());
+    return Bytes.wrap(new ByteWriter().int8(FORMAT).int64(offset).toArray());
   }
 
   /** All that are stored, by their queues. Blocks. */
@@ -37,9 +37,9 @@ public record ReaderRow(QueueId queue, long offset) {
 
   /** What a row says. */
   public static ReaderRow of(Bytes key, Bytes value) {
-    FieldReader name = new FieldReader(key.toArray());
-    FieldReader in = new FieldReader(value.toArray());
-    DeviceTable.READERS.requireFormat(in.small(1), FORMAT);
-    return new ReaderRow(new QueueId(name.text(), name.small(4)), in.number(8));
+    ByteReader name = ByteReader.ofRow("a reader offset", key.toArray());
+    ByteReader in = ByteReader.ofRow("a reader offset", value.toArray());
+    DeviceTable.READERS.requireFormat(in.uint8(), FORMAT);
+    return new ReaderRow(new QueueId(name.text16(), name.int32()), in.int64());
   }
 }

@@ -1,7 +1,7 @@
 package io.escrowmq.device.topics.rows;
 
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.device.topics.messages.Digests;
-import io.escrowmq.device.topics.messages.FieldWriter;
 import io.escrowmq.spi.storage.Bytes;
 import java.nio.ByteBuffer;
 
@@ -20,8 +20,8 @@ public record SessionKey(String user, String clientId) implements Comparable<Ses
   }
 
   /** The key of a row that belongs to it, or what such keys begin with. */
-  public FieldWriter below(long number) {
-    return new FieldWriter().raw(bytes().toArray()).number(END, 1).number(number, 8);
+  public ByteWriter below(long number) {
+    return new ByteWriter().raw(bytes().toArray()).int8(END).int64(number);
   }
 
   /** Whose a row is, by its key: the session's own, or one below it. */

@@ -1,20 +1,18 @@
 package io.escrowmq.device.topics.rows;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.device.topics.messages.Digests;
-import io.escrowmq.device.topics.messages.FieldReader;
-import io.escrowmq.device.topics.messages.FieldWriter;
 import io.escrowmq.device.topics.messages.Filter;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,17 +133,17 @@ public record SessionRow(
 
   /** The value of its row. */
   public Bytes value() {
-    FieldWriter out = new FieldWriter().number(FORMAT, 1).number(incarnation, 8);
-    out.number(expirySeconds, 4).number(awaySinceMs, 8).text(address).number(filters.size(), 2);
+    ByteWriter out = new ByteWriter().int8(FORMAT).int64(incarnation);
+    out.int32(expirySeconds).int64(awaySinceMs).text16(address).int16(filters.size());
     filters.forEach(wanted -> write(wanted, out));
     write(level, out);
     write(behind, out);
-    out.number(flights.size(), 2);
+    out.int16(flights.size());
     flights.forEach(flight -> write(flight, out));
     return Bytes.wrap(out.toArray());
   }
 
-  private static void write(Wanted wanted, FieldWriter out) {
+  private static void write(Wanted wanted, ByteWriter out) {
     Filter filter = wanted.filter();
     String after = wanted.retainedAfter();
     int flags =
@@ -153,36 +151,36 @@ public record SessionRow(
             | bit(filter.noLocal(), NO_LOCAL)
             | bit(filter.retainAsPublished(), AS_PUBLISHED)
             | bit(after != null, SCANNING);
-    out.text(filter.text()).number(flags, 1).number(filter.id(), 4);
+    out.text16(filter.text()).int8(flags).int32(filter.id());
     if (after != null) {
-      out.text(after).number(wanted.sinceMs(), 8);
+      out.text16(after).int64(wanted.sinceMs());
     }
     write(wanted.from(), out);
   }
 
-  private static void write(Unfinished flight, FieldWriter out) {
+  private static void write(Unfinished flight, ByteWriter out) {
     int flags =
         flight.qos()
             | bit(flight.retain(), RETAIN)
             | bit(flight.released(), RELEASED)
             | bit(flight.source() instanceof OfPath, OF_A_PATH);
-    out.number(flight.packetId(), 2).number(flags, 1).number(flight.filterIds().size(), 2);
-    flight.filterIds().forEach(id -> out.number(id, 4));
+    out.int16(flight.packetId()).int8(flags).int16(flight.filterIds().size());
+    flight.filterIds().forEach(id -> out.int32(id));
     switch (flight.source()) {
-      case OfPath it -> out.text(it.path()).number(it.version(), 8);
+      case OfPath it -> out.text16(it.path()).int64(it.version());
       case InQueue it ->
-          out.text(it.queue().topic()).number(it.queue().queue(), 4).number(it.offset(), 8);
+          out.text16(it.queue().topic()).int32(it.queue().queue()).int64(it.offset());
     }
   }
 
-  private static void write(Map<QueueId, Long> offsets, FieldWriter out) {
+  private static void write(Map<QueueId, Long> offsets, ByteWriter out) {
     Map<String, Map<Integer, Long>> byTopic = new TreeMap<>();
     offsets.forEach((queue, offset) ->
         byTopic.computeIfAbsent(queue.topic(), _ -> new TreeMap<>()).put(queue.queue(), offset));
-    out.number(byTopic.size(), 4);
+    out.int32(byTopic.size());
     byTopic.forEach((topic, queues) -> {
-      out.text(topic).number(queues.size(), 4);
-      queues.forEach((queue, offset) -> out.number(queue, 4).number(offset, 8));
+      out.text16(topic).int32(queues.size());
+      queues.forEach((queue, offset) -> out.int32(queue).int64(offset));
     });
   }
 
@@ -192,56 +190,48 @@ public record SessionRow(
 
   /** What a row says. */
   public static SessionRow of(Bytes value) {
-    FieldReader in = new FieldReader(value.toArray());
-    DeviceTable.SESSIONS.requireFormat(in.small(1), FORMAT);
+    ByteReader in = ByteReader.ofRow("a device session", value.toArray());
+    DeviceTable.SESSIONS.requireFormat(in.uint8(), FORMAT);
     return new SessionRow(
-        in.number(8),
-        in.number(4),
-        in.number(8),
-        in.text(),
-        list(in, SessionRow::wanted),
+        in.int64(),
+        in.uint32(),
+        in.int64(),
+        in.text16(),
+        in.list(in.uint16(), SessionRow::wanted),
         offsets(in),
         offsets(in),
-        list(in, SessionRow::unfinished));
+        in.list(in.uint16(), SessionRow::unfinished));
   }
 
-  private static <T> List<T> list(FieldReader in, Function<FieldReader, T> one) {
-    List<T> all = new ArrayList<>();
-    for (int left = in.small(2); left > 0; left--) {
-      all.add(one.apply(in));
-    }
-    return all;
-  }
-
-  private static Wanted wanted(FieldReader in) {
-    String text = in.text();
-    int flags = in.small(1);
+  private static Wanted wanted(ByteReader in) {
+    String text = in.text16();
+    int flags = in.uint8();
     Filter filter =
         new Filter(
-            text, flags & QOS, (flags & NO_LOCAL) != 0, (flags & AS_PUBLISHED) != 0, in.small(4));
-    String after = (flags & SCANNING) == 0 ? null : in.text();
-    long sinceMs = after == null ? 0 : in.number(8);
+            text, flags & QOS, (flags & NO_LOCAL) != 0, (flags & AS_PUBLISHED) != 0, in.int32());
+    String after = (flags & SCANNING) == 0 ? null : in.text16();
+    long sinceMs = after == null ? 0 : in.int64();
     return new Wanted(filter, offsets(in), after, sinceMs);
   }
 
-  private static Unfinished unfinished(FieldReader in) {
-    int packetId = in.small(2);
-    int flags = in.small(1);
-    List<Integer> ids = list(in, it -> it.small(4));
+  private static Unfinished unfinished(ByteReader in) {
+    int packetId = in.uint16();
+    int flags = in.uint8();
+    List<Integer> ids = in.list(in.uint16(), ByteReader::int32);
     Source source =
         (flags & OF_A_PATH) != 0
-            ? new OfPath(in.text(), in.number(8))
-            : new InQueue(new QueueId(in.text(), in.small(4)), in.number(8));
+            ? new OfPath(in.text16(), in.int64())
+            : new InQueue(new QueueId(in.text16(), in.int32()), in.int64());
     return new Unfinished(
         packetId, flags & QOS, (flags & RETAIN) != 0, (flags & RELEASED) != 0, ids, source);
   }
 
-  private static Map<QueueId, Long> offsets(FieldReader in) {
+  private static Map<QueueId, Long> offsets(ByteReader in) {
     Map<QueueId, Long> offsets = new HashMap<>();
-    for (int topics = in.small(4); topics > 0; topics--) {
-      String topic = in.text();
-      for (int queues = in.small(4); queues > 0; queues--) {
-        offsets.put(new QueueId(topic, in.small(4)), in.number(8));
+    for (int topics = in.int32(); topics > 0; topics--) {
+      String topic = in.text16();
+      for (int queues = in.int32(); queues > 0; queues--) {
+        offsets.put(new QueueId(topic, in.int32()), in.int64());
       }
     }
     return offsets;

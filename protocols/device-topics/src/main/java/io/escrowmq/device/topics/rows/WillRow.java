@@ -1,8 +1,8 @@
 package io.escrowmq.device.topics.rows;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.device.topics.messages.Envelope;
-import io.escrowmq.device.topics.messages.FieldReader;
-import io.escrowmq.device.topics.messages.FieldWriter;
 import io.escrowmq.device.topics.messages.Publication;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.storage.Bytes;
@@ -30,21 +30,21 @@ public record WillRow(InetAddress from, long login, long delaySeconds, Publicati
   public Bytes value() {
     byte[] payload = new byte[message.payload().remaining()];
     message.payload().duplicate().get(payload);
-    FieldWriter out = new FieldWriter().number(FORMAT, 1).binary(from.getAddress());
-    out.number(login, 8).number(delaySeconds, 4).text(message.path()).binary(payload);
+    ByteWriter out = new ByteWriter().int8(FORMAT).bytes16(from.getAddress());
+    out.int64(login).int32(delaySeconds).text16(message.path()).bytes16(payload);
     return Bytes.wrap(
         new Envelope(message.qos(), message.retain(), 0, message.extras()).write(out).toArray());
   }
 
   /** What a row says. */
   public static WillRow of(Bytes value) {
-    FieldReader in = new FieldReader(value.toArray());
-    DeviceTable.WILLS.requireFormat(in.small(1), FORMAT);
-    InetAddress from = address(in.binary());
-    long login = in.number(8);
-    long delaySeconds = in.number(4);
-    String path = in.text();
-    ByteBuffer payload = ByteBuffer.wrap(in.binary());
+    ByteReader in = ByteReader.ofRow("a will", value.toArray());
+    DeviceTable.WILLS.requireFormat(in.uint8(), FORMAT);
+    InetAddress from = address(in.bytes16());
+    long login = in.int64();
+    long delaySeconds = in.uint32();
+    String path = in.text16();
+    ByteBuffer payload = ByteBuffer.wrap(in.bytes16());
     Envelope rest = Envelope.read(in);
     return new WillRow(
         from,

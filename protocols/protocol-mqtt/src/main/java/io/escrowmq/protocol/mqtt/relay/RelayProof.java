@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.mqtt.relay;
 
-import io.escrowmq.device.topics.messages.FieldWriter;
+import io.escrowmq.codec.ByteWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -36,13 +36,13 @@ public final class RelayProof {
   static byte[] of(byte[] key, byte[] challenge, InetSocketAddress client) {
     byte[] address = client.getAddress().getAddress();
     byte[] claim =
-        new FieldWriter()
-            .number(FORMAT, 1)
-            .number(address.length, 1)
+        new ByteWriter()
+            .int8(FORMAT)
+            .int8(address.length)
             .raw(Arrays.copyOf(address, ADDRESS_BYTES))
-            .number(client.getPort(), 2)
+            .int16(client.getPort())
             .toArray();
-    return new FieldWriter().raw(claim).raw(code(key, challenge, claim)).toArray();
+    return new ByteWriter().raw(claim).raw(code(key, challenge, claim)).toArray();
   }
 
   /** Whether a proof can begin so. */

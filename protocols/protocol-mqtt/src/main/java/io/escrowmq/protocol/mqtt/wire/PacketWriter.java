@@ -2,8 +2,8 @@ package io.escrowmq.protocol.mqtt.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.device.topics.messages.Extras;
-import io.escrowmq.device.topics.messages.FieldWriter;
 import io.escrowmq.device.topics.messages.Outgoing;
 import io.escrowmq.device.topics.messages.Publication;
 import io.escrowmq.spi.protocol.DevicePaths;
@@ -45,19 +45,15 @@ public record PacketWriter(Version version, long mostBytes, boolean wantsReasons
 
   /** CONNACK. */
   public byte[] connected(Welcome welcome) {
-    FieldWriter properties = new FieldWriter();
-    properties.number(Property.RECEIVE_MAXIMUM.id, 1).number(welcome.window(), 2);
-    properties.number(Property.MAXIMUM_PACKET_SIZE.id, 1).number(welcome.mostPacketBytes(), 4);
-    properties.number(Property.TOPIC_ALIAS_MAXIMUM.id, 1).number(welcome.aliases(), 2);
-    welcome
-        .expirySeconds()
-        .ifPresent(it -> properties.number(Property.SESSION_EXPIRY.id, 1).number(it, 4));
+    ByteWriter properties = new ByteWriter();
+    properties.int8(Property.RECEIVE_MAXIMUM.id).int16(welcome.window());
+    properties.int8(Property.MAXIMUM_PACKET_SIZE.id).int32(welcome.mostPacketBytes());
+    properties.int8(Property.TOPIC_ALIAS_MAXIMUM.id).int16(welcome.aliases());
+    welcome.expirySeconds().ifPresent(it -> properties.int8(Property.SESSION_EXPIRY.id).int32(it));
     if (!welcome.assignedId().isEmpty()) {
-      properties.number(Property.ASSIGNED_CLIENT_ID.id, 1).text(welcome.assignedId());
+      properties.int8(Property.ASSIGNED_CLIENT_ID.id).text16(welcome.assignedId());
     }
-    return packet(
-        0x20,
-        with(new FieldWriter().number(welcome.resumed() ? 1 : 0, 1).number(0, 1), properties));
+    return packet(0x20, with(new ByteWriter().int8(welcome.resumed() ? 1 : 0).int8(0), properties));
   }
 
   /** CONNACK for a client that is not connected; no bytes where 3.1.1 has no code for that. */
@@ -80,7 +76,7 @@ public record PacketWriter(Version version, long mostBytes, boolean wantsReasons
 
   /** PUBACK or PUBREC of 5.0 for a message that is not stored. */
   public byte[] notStored(int qos, int packetId, Reason reason, String text) {
-    byte[] head = new FieldWriter().number(packetId, 2).number(reason.code(), 1).toArray();
+    byte[] head = new ByteWriter().int16(packetId).int8(reason.code()).toArray();
     return explained(qos == 1 ? 0x40 : 0x50, head, wantsReasons ? text : "", NOTHING);
   }
 
@@ -110,38 +106,36 @@ public record PacketWriter(Version version, long mostBytes, boolean wantsReasons
    * @param text why some were refused
    */
   public byte[] subscribed(int packetId, List<Integer> codes, String text) {
-    FieldWriter tail = new FieldWriter();
-    codes.forEach(code ->
-        tail.number(version == Version.V5 ? code : Math.min(code, Reason.FIRST_FAILURE), 1));
+    ByteWriter tail = new ByteWriter();
+    codes.forEach(
+        code -> tail.int8(version == Version.V5 ? code : Math.min(code, Reason.FIRST_FAILURE)));
     return explained(
-        0x90,
-        new FieldWriter().number(packetId, 2).toArray(),
-        wantsReasons ? text : "",
-        tail.toArray());
+        0x90, new ByteWriter().int16(packetId).toArray(), wantsReasons ? text : "", tail.toArray());
   }
 
   /** UNSUBACK. */
   public byte[] unsubscribed(int packetId, List<Boolean> existed) {
-    FieldWriter tail = new FieldWriter();
+    ByteWriter tail = new ByteWriter();
     if (version == Version.V5) {
       existed.forEach(
-          it -> tail.number((it ? Reason.SUCCESS : Reason.NO_SUBSCRIPTION_EXISTED).code(), 1));
+          it -> tail.int8((it ? Reason.SUCCESS : Reason.NO_SUBSCRIPTION_EXISTED).code()));
     }
-    return explained(0xB0, new FieldWriter().number(packetId, 2).toArray(), "", tail.toArray());
+    return explained(0xB0, new ByteWriter().int16(packetId).toArray(), "", tail.toArray());
   }
 
   /** All of a PUBLISH but its payload, which follows. */
   public byte[] head(Outgoing message) {
     Publication publication = message.publication();
-    FieldWriter fields = new FieldWriter().text(publication.path());
+    ByteWriter fields = new ByteWriter().text16(publication.path());
     if (message.qos() > 0) {
-      fields.number(message.packetId(), 2);
+      fields.int16(message.packetId());
     }
     byte[] head = (version == Version.V5 ? with(fields, properties(message)) : fields).toArray();
     int first =
         0x30 | (message.again() ? 8 : 0) | (message.qos() << 1) | (message.retain() ? 1 : 0);
-    return variable(
-            new FieldWriter().number(first, 1), head.length + publication.payload().remaining())
+    return new ByteWriter()
+        .int8(first)
+        .varint(head.length + publication.payload().remaining())
         .raw(head)
         .toArray();
   }
@@ -157,56 +151,48 @@ public record PacketWriter(Version version, long mostBytes, boolean wantsReasons
                 <= mostBytes);
   }
 
-  private static FieldWriter properties(Outgoing message) {
+  private static ByteWriter properties(Outgoing message) {
     Extras extras = message.publication().extras();
-    FieldWriter out = new FieldWriter();
+    ByteWriter out = new ByteWriter();
     if (extras.text()) {
-      out.number(Property.PAYLOAD_FORMAT.id, 1).number(1, 1);
+      out.int8(Property.PAYLOAD_FORMAT.id).int8(1);
     }
     if (message.expirySeconds() != Extras.FOR_EVER) {
-      out.number(Property.MESSAGE_EXPIRY.id, 1).number(message.expirySeconds(), 4);
+      out.int8(Property.MESSAGE_EXPIRY.id).int32(message.expirySeconds());
     }
     Optional.ofNullable(extras.contentType())
-        .ifPresent(it -> out.number(Property.CONTENT_TYPE.id, 1).text(it));
+        .ifPresent(it -> out.int8(Property.CONTENT_TYPE.id).text16(it));
     Optional.ofNullable(extras.responseTopic())
-        .ifPresent(it -> out.number(Property.RESPONSE_TOPIC.id, 1).text(it));
+        .ifPresent(it -> out.int8(Property.RESPONSE_TOPIC.id).text16(it));
     Optional.ofNullable(extras.correlation())
-        .ifPresent(it -> out.number(Property.CORRELATION_DATA.id, 1).binary(it.toArray()));
-    message.filterIds().forEach(id -> variable(out.number(Property.SUBSCRIPTION_ID.id, 1), id));
+        .ifPresent(it -> out.int8(Property.CORRELATION_DATA.id).bytes16(it.toArray()));
+    message.filterIds().forEach(id -> out.int8(Property.SUBSCRIPTION_ID.id).varint(id));
     extras
         .properties()
-        .forEach(it -> out.number(Property.USER_PROPERTY.id, 1).text(it.name()).text(it.value()));
+        .forEach(it -> out.int8(Property.USER_PROPERTY.id).text16(it.name()).text16(it.value()));
     return out;
   }
 
   private byte[] explained(int first, byte[] head, String text, byte[] tail) {
-    FieldWriter properties = new FieldWriter();
+    ByteWriter properties = new ByteWriter();
     if (!text.isEmpty()) {
       StringBuilder reason = new StringBuilder();
       text.codePoints()
           .limit(LONGEST_REASON)
           .forEach(it -> reason.appendCodePoint(DevicePaths.isPrintable(it) ? it : ' '));
-      properties.number(Property.REASON_STRING.id, 1).text(reason.toString());
+      properties.int8(Property.REASON_STRING.id).text16(reason.toString());
     }
-    byte[] packet = packet(first, with(new FieldWriter().raw(head), properties).raw(tail));
+    byte[] packet = packet(first, with(new ByteWriter().raw(head), properties).raw(tail));
     return packet.length <= mostBytes || text.isEmpty() ? packet : explained(first, head, "", tail);
   }
 
-  private FieldWriter with(FieldWriter fields, FieldWriter properties) {
+  private ByteWriter with(ByteWriter fields, ByteWriter properties) {
     byte[] bytes = properties.toArray();
-    return version == Version.V5 ? variable(fields, bytes.length).raw(bytes) : fields;
+    return version == Version.V5 ? fields.varint(bytes.length).raw(bytes) : fields;
   }
 
-  private static byte[] packet(int first, FieldWriter fields) {
+  private static byte[] packet(int first, ByteWriter fields) {
     byte[] bytes = fields.toArray();
-    return variable(new FieldWriter().number(first, 1), bytes.length).raw(bytes).toArray();
-  }
-
-  private static FieldWriter variable(FieldWriter out, int value) {
-    int rest = value;
-    for (; rest > 0x7F; rest >>>= 7) {
-      out.number((rest & 0x7F) | 0x80, 1);
-    }
-    return out.number(rest, 1);
+    return new ByteWriter().int8(first).varint(bytes.length).raw(bytes).toArray();
   }
 }

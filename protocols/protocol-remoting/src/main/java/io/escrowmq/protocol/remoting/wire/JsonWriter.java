@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * Writes JSON as official clients read it: maps, collections, texts, and bare numbers and truth
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * numbers ({@code {0:"..."}}) or whole objects ({@code {{"topic":"t"}:{...}}}).
  */
 public final class JsonWriter {
-  private static final char[] HEX = "0123456789abcdef".toCharArray();
-
   private final StringBuilder out = new StringBuilder(256);
 
   private JsonWriter() {}
@@ -90,26 +89,7 @@ public final class JsonWriter {
 
   private void quote(String text) {
     out.append('"');
-    int plainFrom = 0;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c >= ' ' && c != '"' && c != '\\') {
-        continue;
-      }
-      out.append(text, plainFrom, i);
-      escape(c);
-      plainFrom = i + 1;
-    }
-    out.append(text, plainFrom, text.length()).append('"');
-  }
-
-  private void escape(char c) {
-    switch (c) {
-      case '"', '\\' -> out.append('\\').append(c);
-      case '\n' -> out.append("\\n");
-      case '\r' -> out.append("\\r");
-      case '\t' -> out.append("\\t");
-      default -> out.append("\\u00").append(HEX[c >> 4]).append(HEX[c & 15]);
-    }
+    JsonStringEncoder.getInstance().quoteAsString(text, out);
+    out.append('"');
   }
 }

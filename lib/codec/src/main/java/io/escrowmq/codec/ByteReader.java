@@ -1,7 +1,10 @@
-package io.escrowmq.stream.coordinator;
+package io.escrowmq.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +29,9 @@ public final class ByteReader {
   private int at;
   private int items;
 
+  /** Names a stored row in error messages; empty for other input. */
+  private String row = "";
+
   public ByteReader(ByteBuffer bytes) {
     if (bytes.hasArray()) {
       in = bytes.array();
@@ -41,19 +47,46 @@ public final class ByteReader {
     this(bytes, 0, bytes.length);
   }
 
-  ByteReader(byte[] bytes, int from, int to) {
+  public ByteReader(byte[] bytes, int from, int to) {
     in = bytes;
     at = from;
     end = to;
   }
 
+  /**
+   * Returns a reader of a stored row. A damaged row is not the caller's fault, so this reader
+   * throws {@link IllegalStateException} instead.
+   *
+   * @param description names the row in error messages
+   */
+  public static ByteReader ofRow(String description, byte[] bytes) {
+    ByteReader reader = new ByteReader(bytes);
+    reader.row = description;
+    return reader;
+  }
+
+  /** Reads the version byte of a stored row, and rejects a version above {@code maxVersion}. */
+  public int rowVersion(int maxVersion) {
+    int version = uint8();
+    if (version > maxVersion) {
+      throw new IllegalStateException(
+          row + " was stored by a newer server (format " + version + "); start that version");
+    }
+    return version;
+  }
+
   public long number() {
+    long value = varint();
+    return (value >>> 1) ^ -(value & 1);
+  }
+
+  public long varint() {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE && at < end; shift += 7) {
       byte next = in[at++];
       value |= (long) (next & 0x7F) << shift;
       if (next >= 0) {
-        return (value >>> 1) ^ -(value & 1);
+        return value;
       }
     }
     throw malformed("a number has no end");
@@ -82,7 +115,7 @@ public final class ByteReader {
   }
 
   /** So many bytes. */
-  byte[] raw(int length) {
+  public byte[] raw(int length) {
     at += announced(length);
     return length == 0 ? EMPTY : Arrays.copyOfRange(in, at - length, at);
   }
@@ -105,7 +138,12 @@ public final class ByteReader {
   public <T> List<T> list(Function<ByteReader, T> each) {
     int count = between(0, Math.min(remaining(), MOST_ITEMS - items));
     items += count;
-    List<T> all = new ArrayList<>(count);
+    return list(count, each);
+  }
+
+  /** Reads {@code count} items, each of which has at least one byte. */
+  public <T> List<T> list(int count, Function<ByteReader, T> each) {
+    List<T> all = new ArrayList<>(announced(count));
     for (int i = 0; i < count; i++) {
       all.add(each.apply(this));
     }
@@ -127,8 +165,59 @@ public final class ByteReader {
     return flag() ? Optional.of(read.apply(this)) : Optional.empty();
   }
 
+  public int uint8() {
+    return (int) bigEndian(Byte.BYTES);
+  }
+
+  public int uint16() {
+    return (int) bigEndian(Short.BYTES);
+  }
+
+  public int int32() {
+    return (int) uint32();
+  }
+
+  public long uint32() {
+    return bigEndian(Integer.BYTES);
+  }
+
+  public long int64() {
+    return bigEndian(Long.BYTES);
+  }
+
+  public boolean bool() {
+    return uint8() != 0;
+  }
+
+  public byte[] bytes16() {
+    return raw(uint16());
+  }
+
+  public byte[] bytes32() {
+    return raw(int32());
+  }
+
+  public String text16() {
+    return new String(bytes16(), UTF_8);
+  }
+
+  public String modifiedUtf8() {
+    int from = at;
+    int length = announced(uint16());
+    at += length;
+    try {
+      return new DataInputStream(new ByteArrayInputStream(in, from, at - from)).readUTF();
+    } catch (IOException e) {
+      throw malformed("invalid modified UTF-8: " + e.getMessage());
+    }
+  }
+
+  public <T> List<T> list32(Function<ByteReader, T> each) {
+    return list(int32(), each);
+  }
+
   /** Reads the number of the format, with which a row begins. */
-  ByteReader version(int known) {
+  public ByteReader version(int known) {
     long version = number();
     if (version != known) {
       throw malformed("it has the format " + version + ", and this release knows " + known);
@@ -136,18 +225,30 @@ public final class ByteReader {
     return this;
   }
 
-  int remaining() {
+  public int remaining() {
     return end - at;
   }
 
+  private long bigEndian(int length) {
+    long value = 0;
+    for (int left = announced(length); left > 0; left--) {
+      value = (value << Byte.SIZE) | (in[at++] & 0xFF);
+    }
+    return value;
+  }
+
   private int announced(int length) {
-    if (length > remaining()) {
+    if (length < 0 || length > remaining()) {
       throw malformed(length + " bytes are announced, and " + remaining() + " follow");
     }
     return length;
   }
 
-  private IllegalArgumentException malformed(String why) {
-    return new IllegalArgumentException("unreadable at byte " + at + ": " + why);
+  /** Returns the exception for invalid content at the current position. */
+  public RuntimeException malformed(String why) {
+    String problem = "unreadable at byte " + at + ": " + why;
+    return row.isEmpty()
+        ? new IllegalArgumentException(problem)
+        : new IllegalStateException(row + " in the store is " + problem);
   }
 }

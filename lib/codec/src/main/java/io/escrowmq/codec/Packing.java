@@ -1,0 +1,134 @@
+package io.escrowmq.codec;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.InflaterInputStream;
+import java.util.zip.ZipException;
+
+/**
+ * Ways in which clients pack bytes: those of gRPC with gzip, those of the remoting protocol with
+ * zlib. A few bytes can become gigabytes, so the length is found out first, which takes no memory,
+ * and then as much is unpacked.
+ */
+public enum Packing {
+  /** What gzip makes. */
+  GZIP {
+    @Override
+    InputStream open(InputStream packed) throws IOException {
+      return new GZIPInputStream(packed);
+    }
+  },
+  /** What zlib makes. */
+  ZLIB {
+    @Override
+    InputStream open(InputStream packed) {
+      return new InflaterInputStream(packed) {
+        @Override
+        public int read(byte[] to, int offset, int length) throws IOException {
+          int count = super.read(to, offset, length);
+          // The JDK reports a missing dictionary as the end of the data.
+          if (count < 0 && inf.needsDictionary()) {
+            throw new ZipException("the data needs a preset dictionary");
+          }
+          return count;
+        }
+      };
+    }
+  };
+
+  /** The limit for a message body that is decompressed for delivery. */
+  public static final int MAX_BODY_BYTES = 16 << 20;
+
+  private static final int PIECE = 8 * 1024;
+  private static final int ZLIB_MAGIC = 0x78;
+  private static final int ZSTD_MAGIC = 0x28B52FFD;
+  private static final int LZ4_MAGIC = 0x04224D18;
+
+  /** Returns whether the body starts with the zlib header that RocketMQ's producers write. */
+  public static boolean isZlib(ByteBuffer body) {
+    return body.hasRemaining() && (body.get(body.position()) & 0xFF) == ZLIB_MAGIC;
+  }
+
+  /** Names the format of a body that cannot be decompressed: zstd, lz4 or unknown. */
+  public static String unsupportedFormat(ByteBuffer body) {
+    return switch (body.remaining() < Integer.BYTES ? 0 : body.getInt(body.position())) {
+      case ZSTD_MAGIC -> "zstd";
+      case LZ4_MAGIC -> "lz4";
+      default -> "unknown";
+    };
+  }
+
+  abstract InputStream open(InputStream packed) throws IOException;
+
+  /** The plain bytes, one after the other. */
+  public final InputStream open(ByteBuffer packed) throws IOException {
+    return open(new BufferInputStream(packed.duplicate()));
+  }
+
+  /** Decompresses the first {@code maxBytes} bytes, or all bytes if there are fewer. */
+  public final byte[] prefix(ByteBuffer packed, int maxBytes) throws IOException {
+    try (InputStream in = open(packed)) {
+      return in.readNBytes(maxBytes);
+    }
+  }
+
+  /**
+   * How many plain bytes there are; anything above {@code most} if there are more than that.
+   *
+   * @throws IOException if it was not packed in this way
+   */
+  public final long length(ByteBuffer packed, long most) throws IOException {
+    long length = 0;
+    byte[] piece = new byte[PIECE];
+    try (InputStream plain = open(packed)) {
+      for (int more = plain.read(piece); more >= 0 && length <= most; more = plain.read(piece)) {
+        length += more;
+      }
+    }
+    return length;
+  }
+
+  /**
+   * The plain bytes.
+   *
+   * @param length as found out before
+   */
+  public final byte[] unpack(ByteBuffer packed, int length) throws IOException {
+    byte[] plain = new byte[length];
+    try (InputStream in = open(packed)) {
+      if (in.readNBytes(plain, 0, length) < length) {
+        throw new EOFException("it ends before its " + length + " bytes");
+      }
+    }
+    return plain;
+  }
+
+  /** Reads a buffer without copying the buffer first. */
+  private static final class BufferInputStream extends InputStream {
+    private final ByteBuffer buffer;
+
+    BufferInputStream(ByteBuffer buffer) {
+      this.buffer = buffer;
+    }
+
+    @Override
+    public int available() {
+      return buffer.remaining();
+    }
+
+    @Override
+    public int read() {
+      return buffer.hasRemaining() ? buffer.get() & 0xFF : -1;
+    }
+
+    @Override
+    public int read(byte[] to, int offset, int length) {
+      int count = Math.min(length, buffer.remaining());
+      buffer.get(to, offset, count);
+      return count == 0 && length > 0 ? -1 : count;
+    }
+  }
+}
