@@ -3,32 +3,32 @@ import {store} from './store.js';
 
 const BASE = '../api/v1/';
 
-/** The API answers a path that it does not know in the words of its framework. */
+/** The framework's error code for an unknown path. */
 const NO_ROUTE = 'INVALID_REQUEST';
 
-/** What each broker knows for itself, where several servers share a store. */
+/** Per-broker resources, when servers share a store. */
 const OF_ONE_BROKER =
   /^(topics|users|groups|messages|transactions|sagas|checks|dead-letters|delayed|clients|overview|live|audit)\b/;
 
-/** Who has a transaction's handle, a saga's id, or a key that one is looked for by, need not know its broker. */
+/** Lookups by handle, saga id or key need no broker. */
 const OF_ANY_BROKER = /^(transactions|sagas)\/[0-9a-f]{32}\b/;
 
-/** What is changed on all of them at once. */
+/** Resources changed on all brokers at once. */
 const OF_ALL = /^(topics|users)\b/;
 
-/** Who is logged in, as the server says: `null` is nobody yet, `undefined` not known yet. */
+/** The session: `null` if logged out, `undefined` until known. */
 export const session = store(/** @type {Session | null | undefined} */ (undefined));
 
-/** Since when the server does not answer; `null` while it does. */
+/** When the server became unreachable; `null` if reachable. */
 export const lostSince = store(/** @type {string | null} */ (null));
 
-/** The broker that is looked at where there are several. */
+/** The selected broker, if there are several. */
 export const broker = store(/** @type {string | null} */ (null));
 
-/** A refusal, with the words of the server. */
+/** An error response, or a failed request. */
 export class ApiError extends Error {
   /**
-   * @param {number} status 0 if there was no answer
+   * @param {number} status 0 if there was no response
    * @param {{code?: string, detail?: string, title?: string, hint?: string}} problem
    */
   constructor(status, problem) {
@@ -38,14 +38,14 @@ export class ApiError extends Error {
     this.hint = problem.hint ?? '';
   }
 
-  /** Whether the server, an older one perhaps, has no such route. */
+  /** Whether the server, perhaps an older one, lacks this route. */
   get isMissingRoute() {
     return (this.status === 404 && this.code === NO_ROUTE) || this.status === 405;
   }
 }
 
 /**
- * The address of a resource; what is empty in the query is left out.
+ * Returns a resource's URL, omitting empty query parameters.
  *
  * @param {string} method
  * @param {string} path below /api/v1, its parts encoded
@@ -68,12 +68,12 @@ export function address(method, path, query = {}) {
 }
 
 /**
- * Asks the REST API.
+ * Calls the REST API.
  *
  * @param {string} method
  * @param {string} path below /api/v1, its parts encoded
  * @param {{query?: Record<string, any>, body?: object, signal?: AbortSignal}} [more]
- * @returns {Promise<any>} the answer's JSON
+ * @returns {Promise<any>} the response's JSON
  */
 export async function request(method, path, {query, body, signal} = {}) {
   /** @type {Record<string, string>} */
@@ -102,7 +102,7 @@ export async function request(method, path, {query, body, signal} = {}) {
 }
 
 /**
- * No answer at all: everybody sees since when. A request that was given up is none of that.
+ * Marks the server as unreachable, unless the request was aborted.
  *
  * @param {Error} error
  * @returns {never}
@@ -115,7 +115,7 @@ function lost(error) {
 }
 
 /**
- * A path of the API from its parts.
+ * Builds an API path from segments.
  *
  * @param {Array<string | number>} parts
  */

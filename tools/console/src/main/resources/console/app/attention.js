@@ -2,15 +2,15 @@
 import {session} from './api.js';
 import {store} from './store.js';
 
-/** After so long without a key or a pointer nobody is taken to be there. */
+/** The time without input after which a user is idle. */
 const IDLE_MS = 5 * 60 * 1000;
 const LOOK_MS = 15_000;
 
 let touchedAtMs = Date.now();
 
 /**
- * Whether somebody looks at the page: only then is anything asked again by itself. Otherwise a session that
- * somebody left open would never be idle, and hidden tabs would keep a server busy.
+ * Whether the page is visible and in use. Only then does it refresh; otherwise an abandoned session would never become
+ * idle, and hidden tabs would keep the server busy.
  */
 export const attention = store(isThere());
 

@@ -1,14 +1,14 @@
 // @ts-check
 import {session} from './api.js';
 
-/** What a shell leaves as it is. */
+/** Words that need no shell quoting. */
 const PLAIN = /^[\w./:@%+,][\w./:@%+,=-]*$/;
 
-/** What a terminal takes for a key that was pressed, Ctrl-C for example. */
+/** Control characters, which a terminal treats as keys (Ctrl-C). */
 const KEYS = /[\x00-\x1f\x7f-\x9f]/g;
 
 /**
- * One word for a shell, whatever somebody wrote into it.
+ * Quotes any text as one shell word.
  *
  * @param {string} word
  */
@@ -26,12 +26,12 @@ function hex(code) {
 }
 
 /**
- * The command that does the same as a button.
+ * Returns the command equivalent to a button.
  *
  * @param {string[]} words of the command itself
- * @param {string[]} names what it is about
- * @param {Record<string, string | string[] | undefined>} [options] those without a value are left out, an empty
- *   one is a switch, and one with several comes as often
+ * @param {string[]} names positional arguments
+ * @param {Record<string, string | string[] | undefined>} [options] undefined omits an option, an empty
+ *   string makes it a flag, and an array repeats it
  */
 export function command(words, names, options = {}) {
   const all = Object.entries(options)

@@ -10,10 +10,10 @@ const DAY = 24 * HOUR;
 const UNITS = [['day', DAY], ['hour', HOUR], ['minute', MINUTE], ['second', SECOND]];
 
 /**
- * A stretch of time in its two greatest units: `3h 12m`, `6s`, `250ms`.
+ * Formats a duration in its two largest units: `3h 12m`, `6s`, `250ms`.
  *
  * @param {number} ms
- * @param {boolean} [isRough] only the greatest
+ * @param {boolean} [isRough] only the largest
  */
 export function duration(ms, isRough = false) {
   if (ms < SECOND) {
@@ -39,7 +39,7 @@ function unit(value, name) {
 }
 
 /**
- * How long ago, or how soon.
+ * Formats a time relative to now.
  *
  * @param {string} at
  * @param {number} now
@@ -53,7 +53,7 @@ export function relative(at, now) {
 }
 
 /**
- * Date, time and zone, for whoever has to compare with a log.
+ * Formats date, time and zone, for comparison with logs.
  *
  * @param {string} at
  */
@@ -65,7 +65,7 @@ export function absolute(at) {
 }
 
 /**
- * The time of day to the millisecond, with the date if it is not today.
+ * Formats the time of day to the millisecond, with the date if it is not today.
  *
  * @param {string} at
  */
@@ -82,7 +82,7 @@ export function clock(at) {
 }
 
 /**
- * The year only if it is another one.
+ * Omits the current year.
  *
  * @param {Date} date
  */

@@ -14,7 +14,7 @@ import {useApi} from './use-api.js';
 
 const LOOK_EVERY_MS = 10_000;
 
-/** Everything that is on every page, and the page. */
+/** The layout around the current page. */
 export function Frame() {
   useStore(language);
   const who = useStore(session);
@@ -45,14 +45,14 @@ function Inside() {
     <${Notice} />`;
 }
 
-/** The address has no room for a jump within the page: it says which page it is. */
+/** Moves the focus by script, because the URL fragment selects the page. */
 function toMain(/** @type {Event} */ event) {
   event.preventDefault();
   document.getElementById('main')?.focus();
 }
 
 /**
- * Where servers share a store, each broker answers for itself: one is always chosen. False until it is known.
+ * Selects a broker if servers share a store, as each broker has its own data. False until that is settled.
  *
  * @param {Answer<Cluster>} answer
  */
@@ -151,7 +151,7 @@ function Settings() {
 function Menu({page, counts}) {
   const menu = useRef(/** @type {HTMLElement | null} */ (null));
   const isCounted = Object.keys(counts).length > 0;
-  // On a phone it is wider than the page, and wider still with the numbers.
+  // On a phone the menu overflows, more so with the counts.
   useEffect(() => {
     menu.current?.querySelector('[aria-current]')?.scrollIntoView({block: 'nearest', inline: 'nearest'});
   }, [page, isCounted]);

@@ -1,7 +1,7 @@
 // @ts-check
 import {store} from './store.js';
 
-/** The languages of the console; each has a file with the same keys. */
+/** The console's languages. Each has a file with the same keys. */
 export const LANGUAGES = {en: 'English', zh: '中文'};
 
 /** @typedef {keyof typeof LANGUAGES} Language */
@@ -11,7 +11,7 @@ const CHOICE = 'escrowmq.language';
 /** @type {Record<string, string>} */
 let texts = {};
 
-/** Changes when the texts of a language have been loaded. */
+/** Changes once a language's texts are loaded. */
 export const language = store(/** @type {Language} */ ('en'));
 
 /** @returns {Language} */
@@ -21,7 +21,7 @@ function wanted() {
 }
 
 /**
- * Loads the texts of a language, and remembers it if somebody chose it.
+ * Loads a language's texts, and stores an explicit choice.
  *
  * @param {Language} [chosen]
  */
@@ -40,8 +40,8 @@ export async function speak(chosen) {
 }
 
 /**
- * A text. `{name}` stands for a value, `{count|message|messages}` for the first word if the count
- * is 1, else for the second. A key without a text is shown as it is: an event of a newer server, say.
+ * Translates a key. `{name}` inserts a value; `{count|message|messages}` inserts the first word if the count is 1, else
+ * the second. An unknown key, such as a newer server's event, is shown as is.
  *
  * @param {string} key
  * @param {Record<string, string | number | undefined>} [values]

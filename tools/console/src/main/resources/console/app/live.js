@@ -3,15 +3,15 @@ import {address, session} from './api.js';
 import {attention} from './attention.js';
 import {store} from './store.js';
 
-/** Ten minutes, one point in two seconds. */
+/** Ten minutes, at one point per two seconds. */
 const KEPT = 300;
 
 const RETRY_MS = 10_000;
 
-/** A point comes every two seconds: after so long without one the connection is dead, whatever the browser believes. */
+/** Points arrive every two seconds, so this long a silence means a dead connection. */
 const SILENT_MS = 20_000;
 
-/** What the charts show, oldest first; `null` before anything came, and for good on a server without the stream. */
+/** The chart data, oldest first; `null` until data arrives, or if the server has no event stream. */
 export const points = store(/** @type {LivePoint[] | null} */ (null));
 
 /** @type {EventSource | null} */
@@ -20,7 +20,7 @@ let watchers = 0;
 let retry = 0;
 let silence = 0;
 
-/** Keeps the one event stream open while somebody looks at live figures. Returns what ends it. */
+/** Keeps the shared event stream open until the returned function is called. */
 export function watchLive() {
   watchers += 1;
   tune();
@@ -49,7 +49,7 @@ function close() {
   stream = null;
 }
 
-/** A computer that slept or changed its network, and some proxies, leave a connection open on which nothing comes. */
+/** Restarts the idle timeout: sleep, a network change or a proxy can leave a dead connection open. */
 function heard() {
   clearTimeout(silence);
   silence = setTimeout(() => {
@@ -70,7 +70,7 @@ function open() {
     points.set([...(points.get() ?? []), JSON.parse(event.data)].slice(-KEPT));
   });
   stream.addEventListener('error', () => {
-    // A broken connection the browser mends by itself; a refusal it takes for the last word.
+    // The browser reconnects after a broken connection, but not after an error response.
     if (stream?.readyState === EventSource.CLOSED) {
       close();
       retry = setTimeout(tune, RETRY_MS);

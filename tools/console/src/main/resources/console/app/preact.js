@@ -1,7 +1,7 @@
 // @ts-check
 import * as file from '../vendor/htm-preact.js';
 
-/** Preact and htm, with types: the only module that knows the file they come in. */
+/** Preact and htm, with types. Only this module imports their file. */
 const preact = /** @type {PreactFile} */ (/** @type {unknown} */ (file));
 
 export const {html, render, useState, useEffect, useLayoutEffect, useRef, useMemo, useCallback} = preact;

@@ -2,9 +2,8 @@
 import {store} from './store.js';
 
 /**
- * Where one is: `#/transactions/4f2a?state=parked` is the page `transactions`, the path `['4f2a']`
- * and the query `{state: 'parked'}`. All of it comes after the `#`, so keys and handles that
- * somebody looks for do not get into the logs of servers and proxies.
+ * The location: `#/transactions/4f2a?state=parked` is the page `transactions`, the path `['4f2a']` and the query
+ * `{state: 'parked'}`. As a URL fragment, it keeps searched keys and handles out of the logs of servers and proxies.
  *
  * @typedef {{page: string, path: string[], query: Record<string, string>}} Route
  */
@@ -21,7 +20,7 @@ function decoded(part) {
   try {
     return decodeURIComponent(part);
   } catch {
-    return part; // a % that somebody typed
+    return part; // a literal %
   }
 }
 
@@ -31,7 +30,7 @@ addEventListener('hashchange', () => route.set(here()));
 /** @typedef {Record<string, string | number | undefined | null>} Query */
 
 /**
- * The address of a page; what is empty in the query is left out.
+ * Returns a page's URL, omitting empty query parameters.
  *
  * @param {Array<string | number>} path
  * @param {Query} [query]
@@ -43,7 +42,7 @@ export function href(path, query = {}) {
 }
 
 /**
- * Goes to a page.
+ * Opens a page.
  *
  * @param {Array<string | number>} path
  * @param {Query} [query]
@@ -53,7 +52,7 @@ export function go(path, query) {
 }
 
 /**
- * The same page with other filters, in place of this one in the history.
+ * Changes the page's filters, replacing its history entry.
  *
  * @param {Query} changes
  */

@@ -3,10 +3,10 @@ import {ApiError, lostSince, request, session} from './api.js';
 
 const RETRY_MS = 3000;
 
-/** What a server that knows no sessions lets everybody do whom it answers. */
+/** For a server without sessions: all roles are allowed. */
 const OPEN = /** @type {Session} */ ({asked: false, roles: ['LOOK', 'OPERATE', 'SETTLE', 'ADMIN']});
 
-/** Asks the server who is logged in, and again while there is no answer. */
+/** Loads the session, retrying while the server is unavailable. */
 export async function greet() {
   try {
     session.set(await request('GET', 'session'));
@@ -22,7 +22,7 @@ export async function greet() {
   }
 }
 
-/** Looks whether a lost server is back, every few seconds until it is. */
+/** Polls an unreachable server until it responds. */
 export function watchConnection() {
   let waiting = 0;
   lostSince.listen(() => {
@@ -55,7 +55,7 @@ export async function logOut() {
 }
 
 /**
- * Whether the user may do what the role allows.
+ * Whether the user has the role, or ADMIN.
  *
  * @param {'LOOK' | 'OPERATE' | 'SETTLE' | 'ADMIN'} role
  */

@@ -2,7 +2,7 @@
 import {useEffect, useState} from './preact.js';
 
 /**
- * A value that several parts of the page show.
+ * An observable value shared by components.
  *
  * @template T
  * @typedef {{get: () => T, set: (value: T) => void, listen: (listener: () => void) => () => void}} Store
@@ -33,7 +33,7 @@ export function store(initial) {
 }
 
 /**
- * The value, and a new rendering whenever it changes.
+ * Returns the value, and rerenders when it changes.
  *
  * @template T
  * @param {Store<T>} from

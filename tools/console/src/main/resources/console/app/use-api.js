@@ -5,8 +5,8 @@ import {useCallback, useEffect, useRef, useState} from './preact.js';
 import {useStore} from './store.js';
 
 /**
- * Runs something when it is time to look again: at once, after a change of what is asked for, when
- * the server is back, and every `every` milliseconds while somebody looks at the page.
+ * Refreshes immediately, when the subject changes, when the server is reachable again, and every `every` milliseconds
+ * while the user is active.
  *
  * @param {() => void} look
  * @param {string} subject
@@ -26,10 +26,10 @@ function useLooking(look, subject, every) {
 }
 
 /**
- * One resource of the API. The former answer stays while the next one is on its way.
+ * Loads an API resource. The previous response stays during a reload.
  *
  * @template T
- * @param {string | null} path below /api/v1; null asks nothing
+ * @param {string | null} path below /api/v1; null loads nothing
  * @param {{query?: Record<string, any>, every?: number}} [more]
  * @returns {Answer<T>}
  */
@@ -61,16 +61,16 @@ export function useApi(path, {query, every} = {}) {
   return {data: state.data, error: state.error, loading: state.subject !== subject, reload: load};
 }
 
-/** A busy server may answer with less than a page, and "there may be more". */
+/** A busy server may return partial pages; more load up to this count. */
 const FEWEST_ROWS = 20;
-const MOST_PAGES_AT_ONCE = 30;
+const MAX_PAGES_AT_ONCE = 30;
 
 /**
- * A list of the API that comes in pages. The first page is looked at again every `every` milliseconds until somebody asks for more.
+ * Loads a paginated list. The first page refreshes every `every` milliseconds until more pages are loaded.
  *
  * @template T
  * @param {string} path
- * @param {string} member of the answer that has the rows
+ * @param {string} member the response's field with the rows
  * @param {{query?: Record<string, any>, every?: number}} [options]
  * @returns {Listing<T>}
  */
@@ -93,7 +93,7 @@ export function useList(path, member, {query = {}, every} = {}) {
   };
   const rows = all.flatMap((page) => page[member] ?? []);
   useEffect(() => {
-    if (!first.loading && last?.nextCursor && rows.length < Math.min(FEWEST_ROWS, query.limit ?? FEWEST_ROWS) && all.length < MOST_PAGES_AT_ONCE) {
+    if (!first.loading && last?.nextCursor && rows.length < Math.min(FEWEST_ROWS, query.limit ?? FEWEST_ROWS) && all.length < MAX_PAGES_AT_ONCE) {
       more();
     }
   }, [last, first.loading]);
@@ -117,13 +117,13 @@ export function useList(path, member, {query = {}, every} = {}) {
 }
 
 /**
- * What a change would do: asked again whenever the wish changes, and nothing happens.
+ * Previews a change without applying it, whenever the request changes.
  *
  * @template T
  * @param {string} method
  * @param {string | null} path null asks nothing
  * @param {{query?: Record<string, any>, body?: object}} [wish]
- * @returns {{data?: T, error?: ApiError, again: () => void}} `again` looks once more, after a refusal say
+ * @returns {{data?: T, error?: ApiError, again: () => void}} `again` repeats it, as after a rejection
  */
 export function usePreview(method, path, {query, body} = {}) {
   const subject = JSON.stringify([path, query, body]);

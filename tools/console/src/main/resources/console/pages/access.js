@@ -11,7 +11,7 @@ import {Listed, table} from '../parts/table.js';
 import {EditUser} from './user-changes.js';
 import {UserDetails, rolesOf} from './user.js';
 
-/** Who may do what? */
+/** Users and permissions. */
 export function Access() {
   const {path: [name], query} = useStore(route);
   const [isNew, setNew] = useState(false);

@@ -11,7 +11,7 @@ import {Ago} from '../parts/time.js';
 
 const LOOK_EVERY_MS = 10_000;
 
-/** Who changed what, and why? */
+/** The audit log. */
 export function Audit() {
   const {query: {user, action, subject}} = useStore(route);
   const list = /** @type {Listing<AuditEntry>} */ (

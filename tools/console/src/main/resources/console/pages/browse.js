@@ -11,13 +11,13 @@ import {Listed, table} from '../parts/table.js';
 import {Ago} from '../parts/time.js';
 
 const MINUTE_MS = 60_000;
-const USUAL_LIMIT = 50;
+const DEFAULT_LIMIT = 50;
 
-/** What the address says of the messages that are wanted; a key names them, the others look through the topic. */
+/** Query parameters that select messages: a key is looked up, the others scan the topic. */
 const WANTED = ['key', 'text', 'queue', 'offset', 'from', 'to'];
 
 /**
- * What of the address is about messages, to go on with them elsewhere.
+ * Returns the query parameters that select messages, for links.
  *
  * @param {Record<string, string>} query
  */
@@ -26,7 +26,7 @@ export function wantedOf(query) {
 }
 
 /**
- * Which messages of a topic: by key, content, queue and time.
+ * Filters messages by key, content, queue and time.
  *
  * @param {{children?: any}} props
  */
@@ -41,7 +41,7 @@ export function MessageFilters({children}) {
 }
 
 /**
- * A time, here in the zone of whoever looks and in the address in that of everybody.
+ * A time input that shows local time and stores UTC in the URL.
  *
  * @param {{name: 'from' | 'to'}} props
  */
@@ -50,14 +50,14 @@ function Moment({name}) {
   const input = useRef(/** @type {HTMLInputElement | null} */ (null));
   const wanted = localOf(query[name]);
   useEffect(() => {
-    // Only then: half a time that somebody is writing would be gone.
+    // Only on a change, or a partly typed time would be erased.
     if (input.current && input.current.value !== wanted) {
       input.current.value = wanted;
     }
   }, [wanted]);
   const changed = (/** @type {any} */ {target: {value}}) => {
     const at = new Date(value);
-    // While somebody writes a year, it is one of the first centuries.
+    // A partly typed year is in the first centuries: ignore it.
     if (value === '' || at.getTime() > 0) {
       filter({offset: '', [name]: value && at.toISOString()});
     }
@@ -76,12 +76,12 @@ function localOf(at) {
 }
 
 /**
- * The messages that the address wants of a topic, the newest first; from an offset on in the order of the queue.
+ * Lists a topic's matching messages: newest first, or in queue order from an offset.
  *
  * @param {{topic: string, query: Record<string, string>, open?: string, limit?: number}} props
- *   `open` is the place of the one beside the list
+ *   `open` is the position of the selected message
  */
-export function FoundMessages({topic, query, open, limit = USUAL_LIMIT}) {
+export function FoundMessages({topic, query, open, limit = DEFAULT_LIMIT}) {
   const {key, text, queue, offset, from, to} = query;
   const wanted = key ? {key, from, to} : {queue, offset, from, to, search: text};
   const list = /** @type {Listing<Message>} */ (useList('messages', 'messages', {query: {topic, limit, ...wanted}}));

@@ -14,7 +14,7 @@ import {Listed, table} from '../parts/table.js';
 const LOOK_EVERY_MS = 10_000;
 
 /**
- * Which machine or store hurts, and what does an acknowledgement survive?
+ * The health of servers and storage, and the durability guarantees.
  *
  * @param {{cluster: Answer<Cluster>}} props
  */
@@ -43,7 +43,7 @@ export function ClusterPage({cluster}) {
     <${Statistics} statistics=${data.statistics} />`;
 }
 
-/** @param {string} name of a listener; where a server has several brokers with the number of one */
+/** @param {string} name a listener's name, with a shard number if there are several */
 function endpoint(name) {
   const [role, shard] = name.split('-');
   return shard === undefined ? t(`endpoint.${role}`) : `${t(`endpoint.${role}`)} ${shard}`;
@@ -75,7 +75,7 @@ function Members({cluster}) {
     })}`;
 }
 
-/** Who keeps a copy of each broker's messages, and how good it is. The first trouble is at the top of the page. */
+/** Each broker's replicas and their lag. The first problem is at the top of the page. */
 function Replicas() {
   const {data} = /** @type {Answer<ClusterStatus>} */ (useApi('cluster/status', {every: LOOK_EVERY_MS}));
   if (!data) {
@@ -156,7 +156,7 @@ function Statistics({statistics}) {
 }
 
 /**
- * @param {string} name ends with its unit
+ * @param {string} name includes the unit
  * @param {number} value
  */
 function amount(name, value) {

@@ -9,10 +9,10 @@ import {Id} from '../parts/copy.js';
 import {Problem} from '../parts/problem.js';
 import {Resend} from './resend.js';
 
-/** Where the letters of a group lie; the message there is the original with what the server noted on it. */
+/** The dead-letter topic prefix. A dead letter is the original plus the server's properties. */
 const LETTERS_OF = '%DLQ%';
 
-/** The property with the reason of a death. */
+/** The property with the dead-letter reason. */
 const REASON = 'EMQ_DEATH_REASON';
 
 /** @param {{group: string, queue: string, offset: string}} props */

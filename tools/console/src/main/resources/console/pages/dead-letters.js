@@ -16,7 +16,7 @@ import {Resend} from './resend.js';
 
 const LOOK_EVERY_MS = 10_000;
 
-/** What died of what, and may I send it again? */
+/** Lists and resends dead letters. */
 export function DeadLetters() {
   const {path: [group, queue, offset], query} = useStore(route);
   if (!group) {
@@ -116,7 +116,7 @@ function placeOf({queue, offset}) {
 }
 
 /**
- * What they have in common; a click shows those alone.
+ * Counts by reason and topic; a click filters the list.
  *
  * @param {{group: string, topic?: string, search?: string}} props
  */

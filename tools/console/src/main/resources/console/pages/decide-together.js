@@ -11,19 +11,19 @@ import {useReason} from './decide.js';
 import {isJoint} from './joint.js';
 
 const DECISIONS = 'transactions/decisions';
-const MOST_IN_ONE_REQUEST = 1000;
+const MAX_PER_REQUEST = 1000;
 
 /** @typedef {{state?: string, group?: string, topic?: string, key?: string, proposed?: boolean}} Which */
 
 /**
- * Decides all that a list shows: first how many and of whom, then exactly those.
+ * Previews all transactions of a list, then decides exactly those.
  *
  * @param {{which: Which, close: () => void}} props
  */
 export function DecideTogether({which, close}) {
   const [decision, setDecision] = useState('rollback');
   const {state, group, topic, key, proposed} = which;
-  const query = {key}; // with a key, those of all brokers, as in the list
+  const query = {key}; // a key covers all brokers, as in the list
   const preview = /** @type {Foreseen<ManyTransactions>} */ (
     usePreview('POST', DECISIONS, {query, body: {decision, all: which}}));
   const {data} = preview;
@@ -36,7 +36,7 @@ export function DecideTogether({which, close}) {
     const left = [...(data?.handles ?? [])];
     const sum = {count: 0, refused: 0};
     while (left.length > 0) {
-      const handles = left.splice(0, MOST_IN_ONE_REQUEST);
+      const handles = left.splice(0, MAX_PER_REQUEST);
       const done = await request('POST', DECISIONS, {query, body: {...said, decision, handles}});
       sum.count += done.count;
       sum.refused += done.refused.length;

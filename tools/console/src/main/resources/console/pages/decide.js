@@ -9,13 +9,13 @@ import {Change, Field} from '../parts/dialog.js';
 
 const OPERATOR = 'escrowmq.operator';
 
-/** What the server takes for an operator, where it does not know its users. */
+/** The format of an operator's name on a server without login. */
 const NAME_AT_HOST = /^[^@\s]{1,60}@[^@\s]{1,60}$/;
 
 /**
- * Why somebody decides by hand, and who it is where the server does not ask.
+ * Fields for a manual decision's reason and, without login, its operator.
  *
- * @param {(fields: {reason: string, operator?: string}) => string} commandOf the command that does the same
+ * @param {(fields: {reason: string, operator?: string}) => string} commandOf builds the equivalent command
  */
 export function useReason(commandOf) {
   const [reason, setReason] = useState('');
@@ -24,7 +24,7 @@ export function useReason(commandOf) {
   return {
     ready: reason.trim() !== '' && (isAsked || NAME_AT_HOST.test(operator)),
     command: commandOf({reason: reason || 'TEXT', operator: isAsked || !operator ? undefined : operator}),
-    /** What a request says; the name is kept for the next time. */
+    /** Returns the request's fields, and stores the name. */
     said: () => {
       if (!isAsked) {
         localStorage.setItem(OPERATOR, operator);
@@ -39,7 +39,7 @@ export function useReason(commandOf) {
 }
 
 /**
- * A decision by hand: what it does, why, and who wants it where the server does not ask.
+ * The dialog for a manual decision: effect, reason and operator.
  *
  * @param {{wish: Wish, transaction: Transaction, messages: number, close: () => void}} props
  */

@@ -11,7 +11,7 @@ import {Ago} from '../parts/time.js';
 
 const LOOK_EVERY_MS = 10_000;
 
-/** What waits for its time, and when is it due? */
+/** Delayed messages and their due times. */
 export function Delayed() {
   const {query} = useStore(route);
   const list = /** @type {Listing<DelayedMessage>} */ (

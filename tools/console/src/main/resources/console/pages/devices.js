@@ -19,7 +19,7 @@ import {Ago} from '../parts/time.js';
 
 const LOOK_EVERY_MS = 5000;
 
-/** Which devices are there, and what waits for those that are away? */
+/** Device sessions and their pending messages. */
 export function Devices() {
   const {query} = useStore(route);
   const {clientId, connected, open, of} = query;

@@ -12,7 +12,7 @@ import {figure, table} from '../parts/table.js';
 /** @typedef {{again: number, skipped: number, queues: Array<{queue: number, from: number, to: number}>}} Reset */
 
 /**
- * Where a group goes on in a topic: first the numbers, then the button.
+ * Resets a group's offsets in a topic, after a preview.
  *
  * @param {{group: GroupAnswer, close: () => void}} props
  */

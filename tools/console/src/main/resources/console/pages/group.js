@@ -15,7 +15,7 @@ import {DeleteGroup, ResetOffsets} from './group-changes.js';
 const LOOK_EVERY_MS = 3000;
 const SAMPLES = 60;
 
-/** The topic with what failed in a group and comes again. */
+/** The prefix of a group's retry topic. */
 const RETRIES_OF = '%RETRY%';
 
 /** @param {{name: string, changed: () => void}} props */
@@ -99,7 +99,7 @@ function subscriptions({subscriptions: all}) {
 /** @typedef {{atMs: number, lag: number, handled: number}} Sample */
 
 /**
- * How far the group was since the page is open: the server keeps no history of it.
+ * Samples progress while the page is open: the server keeps no history.
  *
  * @param {GroupAnswer | undefined} data
  * @returns {Sample[]}
@@ -118,7 +118,7 @@ function useSamples(data) {
 }
 
 /**
- * How long it will take at the pace since the page is open.
+ * Estimates the time to catch up from the samples.
  *
  * @param {Sample[]} samples
  */

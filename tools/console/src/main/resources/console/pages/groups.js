@@ -12,7 +12,7 @@ import {GroupDetails} from './group.js';
 
 const LOOK_EVERY_MS = 5000;
 
-/** Who is behind, how far, and why? */
+/** Consumer groups, their lag and its cause. */
 export function Groups() {
   const {path: [name], query} = useStore(route);
   const list = /** @type {Listing<Group>} */ (

@@ -5,8 +5,7 @@ import {html} from '../app/preact.js';
 import {Body} from '../parts/body.js';
 
 /**
- * What somebody decides about: each message of an undecided transaction with its keys, properties and the beginning
- * of its body.
+ * The messages of an undecided transaction, with keys, properties and body preview.
  *
  * @param {{messages: HeldMessage[]}} props
  */

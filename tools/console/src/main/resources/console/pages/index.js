@@ -15,7 +15,7 @@ import {Topics} from './topics.js';
 import {Transactions} from './transactions.js';
 
 /**
- * All pages in the order of the menu; `count` is the overview's number of things to look at.
+ * All pages in menu order; `count` names the overview's count of items needing attention.
  *
  * @type {Array<{name: string, view: any, count?: string, isHidden?: boolean}>}
  */

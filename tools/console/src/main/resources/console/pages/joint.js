@@ -1,7 +1,7 @@
 // @ts-check
 
 /**
- * Whether a transaction has several messages, perhaps on several topics: the server holds it on a topic of its own.
+ * Whether this is the system topic that holds multi-message transactions.
  *
  * @param {string} topic
  */

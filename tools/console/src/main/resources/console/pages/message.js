@@ -13,7 +13,7 @@ import {TimeLine} from '../parts/time-line.js';
 const LOOK_EVERY_MS = 5000;
 
 /**
- * A message: its life, then what is in it.
+ * A message's history and content.
  *
  * @param {{topic: string, queue: string, offset: string}} props
  */
@@ -45,7 +45,7 @@ export function MessageDetails({topic, queue, offset}) {
 const MARKS = {HELD: 'HELD', STORED: 'COMMITTED', GIVEN_BACK: 'LOOK', DEAD: 'CONFLICT', DUE: 'ASKED', RESENT: 'ASKED'};
 
 /**
- * What became of the message, and where it stands in each group.
+ * A message's history, and its state in each group.
  *
  * @param {{place: string}} props
  */

@@ -12,9 +12,9 @@ import {FoundMessages, MessageFilters} from './browse.js';
 import {MessageDetails} from './message.js';
 import {SendMessage} from './send-message.js';
 
-const MOST_TOPICS = 20;
+const MAX_TOPICS = 20;
 
-/** Where is my message? */
+/** The message browser. */
 export function Messages() {
   const {path, query} = useStore(route);
   const [isSending, setSending] = useState(false);
@@ -34,10 +34,10 @@ export function Messages() {
     details=${offset && html`<${MessageDetails} key=${path.join('/')} topic=${topic} queue=${queue} offset=${offset} />`} />`;
 }
 
-/** Proposes topics with what somebody writes in their names: there may be thousands. */
+/** Suggests only topics that match the input, because there may be thousands. */
 function TopicChoice() {
   const [text, setText] = useState('');
-  const {data} = /** @type {Answer<{topics: Topic[]}>} */ (useApi('topics', {query: {limit: MOST_TOPICS, search: text.trim()}}));
+  const {data} = /** @type {Answer<{topics: Topic[]}>} */ (useApi('topics', {query: {limit: MAX_TOPICS, search: text.trim()}}));
   return html`
     <${Filter} name="topic" label=${t('filter.topic')} also=${{queue: '', offset: ''}} list="topics" onInput=${setText} />
     <datalist id="topics">${(data?.topics ?? []).map(({name}) => html`<option value=${name} />`)}</datalist>`;

@@ -11,7 +11,7 @@ import {Problem} from '../parts/problem.js';
 import {Lasting} from '../parts/time.js';
 
 /**
- * Is it well, and if not, what do I do?
+ * Health, findings and live charts.
  *
  * @param {{overview: Answer<Overview>}} props
  */
@@ -27,7 +27,7 @@ export function OverviewPage({overview}) {
 }
 
 /**
- * One sentence: what somebody has to do counts, else what may be worth a look.
+ * One sentence: the urgent findings if any, else the warnings.
  *
  * @param {{overview: Overview}} props
  */
@@ -58,7 +58,7 @@ function FindingRow({finding}) {
   </li>`;
 }
 
-/** The last ten minutes, as they go on. */
+/** Live charts of the last ten minutes. */
 function Charts() {
   const live = useStore(points);
   useEffect(watchLive, []);

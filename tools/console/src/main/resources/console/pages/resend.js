@@ -32,9 +32,9 @@ function resendCommand(group, {messages = [], all}, again, reason) {
 }
 
 /**
- * Sends dead letters again: first how many and to whom, then the button.
+ * Resends dead letters, after a preview of count and recipients.
  *
- * @param {{group: string, which: Which, close: () => void}} props `which` are `messages` or `all` that match
+ * @param {{group: string, which: Which, close: () => void}} props `which` has `messages` or the filter `all`
  */
 export function Resend({group, which, close}) {
   const [again, setAgain] = useState(false);
@@ -49,7 +49,7 @@ export function Resend({group, which, close}) {
     let sent = 0;
     /** @type {Result} */
     let done = {applied: false, count: 0};
-    // A long list goes in several requests; only the first is compared with what was seen.
+    // A long list takes several requests; only the first is checked against the preview.
     do {
       done = await request('POST', resends, {
         body: {...wish, reason: reason || undefined, cursor: done.nextCursor, expected: sent === 0 ? data?.count : undefined},

@@ -34,7 +34,7 @@ const NOTE_MARKS = {
 };
 
 /**
- * What was each step told, what did it say, and when?
+ * A saga's commands, replies and timeline.
  *
  * @param {{id: string}} props
  */

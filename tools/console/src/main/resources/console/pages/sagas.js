@@ -15,7 +15,7 @@ import {isAsked} from './steer.js';
 
 const LOOK_EVERY_MS = 5000;
 
-/** Which sagas are under way, and which of them need somebody? */
+/** Lists sagas by status. */
 export function Sagas() {
   const {path: [id], query} = useStore(route);
   const {status, saga, key} = query;

@@ -7,16 +7,16 @@ import {useStore} from '../app/store.js';
 import {Empty, Problem} from '../parts/problem.js';
 import {Ago} from '../parts/time.js';
 
-/** Topics that are looked through for a key: one request each. */
-const MOST_TOPICS = 40;
+/** The maximum number of topics searched, one by one. */
+const MAX_TOPICS = 40;
 const AT_ONCE = 4;
-const MOST_OF_A_KIND = 10;
+const MAX_HITS_PER_KIND = 10;
 
 /** @typedef {{kind: string, name: string, link: string, at?: string}} Hit */
 
 /** @typedef {{hits: Hit[], isDone: boolean, looked?: number, topics?: number, error?: ApiError}} Found */
 
-/** Finds what a text is the name, key or id of. */
+/** Searches names, keys and ids. */
 export function Search() {
   const {query: {q = ''}} = useStore(route);
   const [state, setState] = useState(/** @type {Found} */ ({hits: [], isDone: false}));
@@ -56,10 +56,10 @@ export function Search() {
  */
 async function lookFor(text, found, signal) {
   const ask = (/** @type {string} */ where, /** @type {object} */ query) => optional(request('GET', where, {query, signal}));
-  const named = {search: text, limit: MOST_OF_A_KIND};
+  const named = {search: text, limit: MAX_HITS_PER_KIND};
   const [transaction, keyed, topics, groups, byPlace] = await Promise.all([
     ask(path('transactions', text), {}),
-    ask('transactions', {key: text, limit: MOST_OF_A_KIND}),
+    ask('transactions', {key: text, limit: MAX_HITS_PER_KIND}),
     ask('topics', named),
     ask('groups', named),
     ask('messages', {id: text}),
@@ -74,19 +74,19 @@ async function lookFor(text, found, signal) {
 }
 
 /**
- * Messages by key or unique id, topic by topic: the server has an index for each.
+ * Finds messages by key or unique id in each topic's index.
  *
  * @param {string} text
  * @param {(hits: Hit[]) => void} found
  * @param {(where: string, query: object) => Promise<any>} ask
  */
 async function lookThrough(text, found, ask) {
-  const all = await ask('topics', {limit: MOST_TOPICS});
-  const names = (all?.topics ?? []).map((/** @type {Topic} */ {name}) => name).slice(0, MOST_TOPICS);
+  const all = await ask('topics', {limit: MAX_TOPICS});
+  const names = (all?.topics ?? []).map((/** @type {Topic} */ {name}) => name).slice(0, MAX_TOPICS);
   for (let from = 0; from < names.length; from += AT_ONCE) {
     const answers = await Promise.all(
       names.slice(from, from + AT_ONCE).flatMap((/** @type {string} */ topic) => [
-        ask('messages', {topic, key: text, limit: MOST_OF_A_KIND}),
+        ask('messages', {topic, key: text, limit: MAX_HITS_PER_KIND}),
         ask('messages', {topic, id: text}),
       ]));
     found(answers.flatMap((answer) => answer?.messages ?? []).map(messageHit));
@@ -95,7 +95,7 @@ async function lookThrough(text, found, ask) {
 }
 
 /**
- * Not found is an answer here, and so is that somebody may not look.
+ * Treats an invalid, forbidden or unmatched request as no result.
  *
  * @param {Promise<any>} answer
  */

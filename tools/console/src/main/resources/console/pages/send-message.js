@@ -7,7 +7,7 @@ import {go} from '../app/router.js';
 import {Change, Field} from '../parts/dialog.js';
 
 /**
- * A message by hand, to try a consumer.
+ * Sends a message, to test a consumer.
  *
  * @param {{topic: string, close: () => void}} props
  */

@@ -7,7 +7,7 @@ import {Change, Field} from '../parts/dialog.js';
 import {useReason} from './decide.js';
 
 /**
- * The states in which a step waits for an answer, each with those that can be given by hand.
+ * The states in which a step awaits a reply, with the replies an operator may give.
  *
  * @type {Record<string, string[]>}
  */
@@ -19,7 +19,7 @@ export function isAsked({state}) {
 }
 
 /**
- * What an operator can want of a saga as it is.
+ * Returns the possible operator actions.
  *
  * @param {Saga} saga
  * @returns {SagaWish[]}
@@ -39,7 +39,7 @@ export function wishesOf({steps}) {
 }
 
 /**
- * A wish about a saga: what it does, why, and who has it.
+ * The dialog for an operator action on a saga.
  *
  * @param {{wish: SagaWish, id: string, close: () => void}} props
  */

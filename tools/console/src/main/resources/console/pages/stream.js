@@ -17,8 +17,8 @@ import {Ago} from '../parts/time.js';
 
 const LOOK_EVERY_MS = 3000;
 
-/** One bad release parks many tasks for one reason. */
-const MOST_EXPLAINED = 5;
+/** One bad release can park many tasks for one reason. */
+const MAX_PARKED_SHOWN = 5;
 
 /** @type {Record<string, import('../parts/marks.js').MarkState>} */
 const MARKS = {RUNNING: 'WELL', STOPPED: 'NEXT', BEHIND: 'LOOK'};
@@ -34,7 +34,7 @@ export function Silent({brokers}) {
 }
 
 /**
- * What has stopped, and why?
+ * A stream application's details.
  *
  * @param {{name: string, changed: () => void}} props
  */
@@ -65,11 +65,11 @@ export function StreamDetails({name, changed}) {
     <p class="facts"><${StreamState} state=${it.state} /></p>
     <${Silent} brokers=${data.silent} />
     ${warnings.filter(Boolean).map((text) => html`<p class="callout wrap">${text}</p>`)}
-    ${parked.slice(0, MOST_EXPLAINED).map((task) => html`<div class="callout" key=${task.broker + task.name}>
+    ${parked.slice(0, MAX_PARKED_SHOWN).map((task) => html`<div class="callout" key=${task.broker + task.name}>
       <${Parked} task=${task} />
       ${may('OPERATE') && html`<p class="buttons">${button('retry', task)}${button('skip', task)}</p>`}
     </div>`)}
-    ${parked.length > MOST_EXPLAINED && html`<p>${t('stream.parked.more', {count: parked.length - MOST_EXPLAINED})}</p>`}
+    ${parked.length > MAX_PARKED_SHOWN && html`<p>${t('stream.parked.more', {count: parked.length - MAX_PARKED_SHOWN})}</p>`}
     <dl class="properties">
       <dt>${t('group.behind')}</dt><dd>${t('stream.lag', {count: it.lag})}</dd>
       <dt>${t('group.oldest')}</dt><dd>${behindFor(it.lagMs)}</dd>
@@ -132,7 +132,7 @@ function taskTable({application: {instances, homes}}, rows) {
 }
 
 /**
- * A task is resumed only while it is parked at the event that this window shows.
+ * Resumes a task only if it is still parked at the event shown.
  *
  * @param {{name: string, verb: string, task?: StreamTask, close: () => void}} props
  */

@@ -12,7 +12,7 @@ import {Silent, StreamDetails, StreamState} from './stream.js';
 
 const LOOK_EVERY_MS = 5000;
 
-/** Does each stream application keep up? All brokers answer together. */
+/** The state and lag of stream applications, over all brokers. */
 export function Streams() {
   const {path: [name]} = useStore(route);
   const {data, error, reload} = /** @type {Answer<StreamList>} */ (useApi('streams', {every: LOOK_EVERY_MS}));

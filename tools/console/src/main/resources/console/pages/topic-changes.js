@@ -52,7 +52,7 @@ function Lost({loss}) {
 }
 
 /**
- * Says first what would be lost; the server refuses if it is more by then.
+ * Previews the loss; the server rejects the deletion if it has grown.
  *
  * @param {{name: string, close: () => void}} props
  */

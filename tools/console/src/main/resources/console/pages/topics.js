@@ -17,10 +17,10 @@ import {ChangeTopic, CreateTopic, DeleteTopic} from './topic-changes.js';
 
 const LOOK_EVERY_MS = 5000;
 
-/** At first: what else there is to know of a topic comes below. */
+/** Few at first, because more details follow below. */
 const SHOWN_MESSAGES = 10;
 
-/** Which topics are there, how full are they, and who reads them? */
+/** Topics, their message counts and consumer groups. */
 export function Topics() {
   const {path: [name], query} = useStore(route);
   const [isNew, setNew] = useState(false);
@@ -117,7 +117,7 @@ function TopicDetails({name, query, changed}) {
 }
 
 /**
- * How much came in and went out in the last minute; a server that does not count it says nothing.
+ * Message rates over the last minute, if the server reports them.
  *
  * @param {{topic: TopicAnswer}} props
  */

@@ -18,7 +18,7 @@ import {isJoint} from './joint.js';
 const LOOK_EVERY_MS = 3000;
 
 /**
- * What happened, step by step?
+ * A transaction's timeline.
  *
  * @param {{handle: string}} props
  */
@@ -83,7 +83,7 @@ function topicsOf(messages) {
 }
 
 /**
- * The topic of a single message, with the way to it once it is visible. Of several the events tell.
+ * Links to a single message's topic, and to the message once it is visible.
  *
  * @param {{transaction: Transaction}} props
  */
@@ -103,7 +103,7 @@ function parkedAt({events}) {
 /** @typedef {import('../parts/time-line.js').Step} Step */
 
 /**
- * What the server knows of the way so far, and what comes next.
+ * Returns the recorded events and the next check-back.
  *
  * @param {TransactionAnswer} answer
  * @returns {Step[]}

@@ -23,7 +23,7 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 
 /** @typedef {import('../parts/table.js').Column<Transaction>} Column */
 
-/** What is undecided, why, and who decides? */
+/** Lists transactions by state. */
 export function Transactions() {
   const {path, query} = useStore(route);
   const [handle] = path;
@@ -48,7 +48,7 @@ export function Transactions() {
 }
 
 /**
- * The way to decide all that a list shows.
+ * Decides all transactions of a list.
  *
  * @param {{which: import('./decide-together.js').Which}} props
  */
@@ -59,14 +59,14 @@ function Together({which}) {
     ${isOpen && html`<${DecideTogether} which=${which} close=${() => setOpen(false)} />`}`;
 }
 
-/** Every decision of this day, as a table for spreadsheets. */
+/** The URL of today's decisions as CSV. */
 function decisionsOfToday() {
   const {timeZone: zone} = Intl.DateTimeFormat().resolvedOptions();
-  const day = new Intl.DateTimeFormat('sv-SE').format(new Date()); // as 2026-12-20
+  const day = new Intl.DateTimeFormat('sv-SE').format(new Date()); // formats as 2026-12-20
   return address('GET', 'transactions/export', {day, zone, format: 'csv', bom: true});
 }
 
-/** What is more urgent than anything open: producers that said both, decisions that need a second person. */
+/** Warns of conflicting decisions, and of proposals that need a second operator. */
 function Warnings() {
   const from = new Date(Math.floor(Date.now() / DAY_MS - 1) * DAY_MS).toISOString();
   const conflicts = /** @type {Answer<{events: TransactionEvent[]}>} */ (
@@ -99,7 +99,7 @@ function Register({open, query, state}) {
 }
 
 /**
- * Whatever is about transactions, each row with its time line beside it.
+ * A table whose rows link to transaction details.
  *
  * @template {{handle: string, auditOffset?: number}} T
  * @param {T[] | undefined} rows

@@ -12,7 +12,7 @@ const ROLES = ['LOOK', 'OPERATE', 'SETTLE', 'ADMIN'];
 const ACTIONS = ['Pub', 'Sub', 'Create', 'Update', 'Delete', 'Get', 'List'];
 
 /**
- * A new user, or another secret, other roles.
+ * Adds a user, or changes secret and roles.
  *
  * @param {{user?: User, close: () => void}} props
  */

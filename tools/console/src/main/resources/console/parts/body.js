@@ -3,7 +3,7 @@ import {t} from '../app/i18n.js';
 import {html} from '../app/preact.js';
 
 /**
- * The beginning of a message's body, always as text.
+ * The start of a message's body, always as text.
  *
  * @param {{preview: Preview}} props
  */
@@ -19,7 +19,7 @@ export function Body({preview}) {
 }
 
 /**
- * The same in one line of a table.
+ * The body preview on one line.
  *
  * @param {{preview?: Preview}} props
  */

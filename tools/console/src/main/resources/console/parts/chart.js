@@ -7,16 +7,16 @@ const HEIGHT = 150;
 const SHOWN_SECONDS = 600;
 const MINUTE = 60;
 
-/** A scale that ends below would have halves of messages and milliseconds. */
+/** A lower axis maximum would show fractions of messages and milliseconds. */
 const LEAST = 10;
 
-/** @param {string} name of a colour in tokens.css */
+/** @param {string} name the name of a colour in tokens.css */
 function colour(name) {
   return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 }
 
 /**
- * A line for each series over the last ten minutes; of what `isOnlyTold` the figure alone.
+ * Plots the last ten minutes. An `isOnlyTold` series shows only its value.
  *
  * @typedef {{label: string, colour: string, values: Array<number | null>, fill?: boolean, isOnlyTold?: boolean}} Series
  *

@@ -10,7 +10,7 @@ async function copied(text) {
     await navigator.clipboard.writeText(text);
     return;
   }
-  // A page without TLS has no clipboard but the old one.
+  // Without TLS, the Clipboard API is unavailable.
   const field = document.createElement('textarea');
   field.value = text;
   (document.querySelector('dialog[open]') ?? document.body).append(field);
@@ -31,7 +31,7 @@ function useCopy(text) {
 }
 
 /**
- * An id that a click copies.
+ * An id, copied on click.
  *
  * @param {{value: string}} props
  */
@@ -43,7 +43,7 @@ export function Id({value}) {
 }
 
 /**
- * The command that does the same.
+ * A copyable command.
  *
  * @param {{text: string}} props
  */

@@ -6,7 +6,7 @@ import {store, useStore} from '../app/store.js';
 import {Command} from './copy.js';
 import {Problem} from './problem.js';
 
-/** What was done last; everybody may read it, and a screen reader does. */
+/** The last action's result, also announced by screen readers. */
 const notice = store('');
 
 const NOTICE_MS = 8000;
@@ -23,12 +23,12 @@ export function Notice() {
 }
 
 /**
- * A window about one change: what will happen, the command that does the same, and the button.
+ * The dialog for a change: its effect, the equivalent command, and a button.
  *
  * @param {{
  *   title: string, action: string, danger?: boolean, ready?: boolean, command?: string,
  *   run: () => Promise<string>, close: () => void, refused?: () => void, children?: any}} props
- *   `run` returns what to tell then; `refused` may look again at what would happen
+ *   `run` returns the notice to show; `refused` may refresh a preview
  */
 export function Change({title, action, danger, ready = true, command, run, close, refused, children}) {
   const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
@@ -102,7 +102,7 @@ export function Field({label, name, value, onChange, hint, type = 'text', long, 
 }
 
 /**
- * A box to tick.
+ * A checkbox.
  *
  * @param {{label: string, name: string, checked: boolean, onChange: (checked: boolean) => void}} props
  */

@@ -6,7 +6,7 @@ import {useStore} from '../app/store.js';
 import {Empty} from './problem.js';
 
 /**
- * Fields that narrow a list down; what is in them is in the address too.
+ * A list's filter fields, mirrored in the URL.
  *
  * @param {{names: string[], labels?: Record<string, string>, children?: any}} props
  */
@@ -19,10 +19,10 @@ export function Filters({names, labels = {}, children}) {
 }
 
 /**
- * One field. It counts when somebody leaves it, presses Enter or empties it.
+ * A filter field, applied on blur, on Enter or when cleared.
  *
  * @param {{name: string, label: string, also?: Record<string, string>, type?: string, list?: string,
- *   onInput?: (text: string) => void}} props `also` is changed in the address with it; `list` is the id of what it proposes
+ *   onInput?: (text: string) => void}} props `also` sets other query parameters; `list` is a datalist's id
  */
 export function Filter({name, label, also, type = 'search', list, onInput}) {
   const {query} = useStore(route);
@@ -34,7 +34,7 @@ export function Filter({name, label, also, type = 'search', list, onInput}) {
     isOpen.current = false;
   }, []);
   const apply = (/** @type {string} */ value) => {
-    // A browser tells of a change also when the field goes away with its page: the address is another one by then.
+    // Browsers also fire this event when the field is removed, after the URL has changed.
     if (isOpen.current && value.trim() !== wanted) {
       filter({...also, [name]: value.trim()});
     }
@@ -52,10 +52,10 @@ export function Filter({name, label, also, type = 'search', list, onInput}) {
 }
 
 /**
- * A list without rows: that the filters leave none, and a way to clear them; without filters what would be here, and how it gets here.
+ * An empty list: offers to clear active filters, or else explains how rows get here.
  *
  * @param {{names: string[], say?: (name: string, value: string) => string, title: string, children?: any}} props
- *   `names` of the filters in the address; `say` puts what is in one into words
+ *   `names` are the filters' query parameters; `say` formats a value
  */
 export function Nothing({names, say = quoted, title, children}) {
   const {query} = useStore(route);
@@ -78,7 +78,7 @@ function quoted(_, text) {
 }
 
 /**
- * Ways to look at a page, as links.
+ * A page's tabs, as links.
  *
  * @param {{name: string, values: string[], label: (value: string) => string}} props `name` is that of the query
  */

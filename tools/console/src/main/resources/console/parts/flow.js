@@ -1,15 +1,15 @@
 // @ts-check
 import {html} from '../app/preact.js';
 
-/** The height of a step, as the styles have it, and the room for a line that passes steps. */
+/** The height of a step, as in the styles, and the width of an edge's lane. */
 const ROW = 28;
 const LANE = 12;
 
 /**
- * Steps from top to bottom. A line leads straight down to the next step, and in a bow to a later one.
+ * Draws steps from top to bottom. Edges to the next step are straight, others curved.
  *
- * @param {{drawing: string, marked: Array<string | undefined>}} props `drawing` in Mermaid's language, as the library writes it;
- *   steps that have a name of `marked` stand out
+ * @param {{drawing: string, marked: Array<string | undefined>}} props `drawing` is the library's Mermaid source;
+ *   steps named in `marked` are highlighted
  */
 export function Flow({drawing, marked}) {
   const steps = [...drawing.matchAll(/^ *(\w+)\["(.*)"\]$/gm)].map(([, id, label]) => ({id, label}));

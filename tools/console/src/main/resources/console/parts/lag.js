@@ -15,7 +15,7 @@ export function behindFor(lagMs) {
 }
 
 /**
- * No member, failing, slow: each needs something else of somebody.
+ * The cause of a group's lag; each needs a different remedy.
  *
  * @param {{cause?: Cause}} props
  */

@@ -2,7 +2,7 @@
 import {t} from '../app/i18n.js';
 import {html} from '../app/preact.js';
 
-/** A colour and a shape for each state, so that nobody needs to tell colours apart. */
+/** Shapes let users distinguish states without colour. */
 const SHAPES = {
   HELD: 'ring',
   COMMITTED: 'disc',
@@ -31,7 +31,7 @@ export function Mark({state}) {
   </svg>`;
 }
 
-/** @param {{state: MarkState, bare?: boolean}} props `bare` where the mark is in the same row already */
+/** @param {{state: MarkState, bare?: boolean}} props `bare` omits the mark */
 export function State({state, bare}) {
   return html`<span class="state state-${state.toLowerCase()}">
     ${!bare && html`<${Mark} state=${state} />`}${t(`state.${state}`)}

@@ -3,7 +3,7 @@ import {t} from '../app/i18n.js';
 import {html} from '../app/preact.js';
 
 /**
- * What failed, in the words of the server, and a way to try again.
+ * The server's error message, with a retry button.
  *
  * @param {{error?: import('../app/api.js').ApiError, retry?: () => void}} props
  */
@@ -19,7 +19,7 @@ export function Problem({error, retry}) {
 }
 
 /**
- * A page without anything yet says what would be here, and how it gets here.
+ * A placeholder that explains how content gets here.
  *
  * @param {{title: string, children?: any}} props
  */

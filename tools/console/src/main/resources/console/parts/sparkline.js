@@ -5,7 +5,7 @@ const WIDTH = 120;
 const HEIGHT = 24;
 
 /**
- * How a figure went, without axes.
+ * A line chart without axes.
  *
  * @param {{values: number[], label: string}} props
  */
@@ -16,7 +16,7 @@ export function Sparkline({values, label}) {
   const top = Math.max(...values, 1);
   const heights = values.map((value) => (HEIGHT - 1 - (value / top) * (HEIGHT - 2)).toFixed(1));
   const line = heights.map((y, index) => `${((index / (values.length - 1)) * WIDTH).toFixed(1)},${y}`);
-  // The ground below it is filled; its edges lie outside of the picture.
+  // Fills the area below; its other edges lie outside the viewBox.
   const points = [`-2,${HEIGHT + 2}`, `-2,${heights[0]}`, ...line, `${WIDTH + 2},${heights.at(-1)}`, `${WIDTH + 2},${HEIGHT + 2}`];
   return html`<svg class="sparkline" viewBox=${`0 0 ${WIDTH} ${HEIGHT}`} role="img" aria-label=${label}>
     <title>${label}</title>

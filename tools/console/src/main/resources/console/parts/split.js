@@ -3,15 +3,15 @@ import {t} from '../app/i18n.js';
 import {html, useEffect} from '../app/preact.js';
 
 /**
- * A list, and beside it what is open of it. Escape closes that.
+ * A list with the selected item's details, which Escape closes.
  *
- * @param {{list: any, details?: any, back: string}} props `back` is the address of the list alone
+ * @param {{list: any, details?: any, back: string}} props `back` is the list's URL
  */
 export function Split({list, details, back}) {
   const isOpen = Boolean(details);
   useEffect(() => {
     const onKey = (/** @type {KeyboardEvent} */ event) => {
-      // In a field with something in it, the key empties that.
+      // Escape clears a non-empty input instead.
       const isFilled = event.target instanceof HTMLInputElement && event.target.value !== '';
       if (event.key === 'Escape' && !isFilled && !event.defaultPrevented && !document.querySelector('dialog[open]')) {
         location.hash = back;

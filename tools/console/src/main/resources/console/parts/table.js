@@ -9,11 +9,11 @@ import {Problem} from './problem.js';
  * @typedef {{
  *   title: string, cell: (row: T) => any, numeric?: boolean, spare?: boolean, clip?: boolean, wrap?: boolean,
  *   control?: boolean
- * }} Column spare ones give way where there is little room; names wrap and are read whole, of what is clipped the
- *   beginning is enough; a control has no link over it
+ * }} Column `spare` is hidden when space is short; `wrap` shows all text, `clip` its start;
+ *   the row's link does not cover a `control`
  */
 
-/** The arrow keys go from row to row. */
+/** Arrow keys move between rows. */
 function onKeyDown(/** @type {KeyboardEvent} */ event) {
   const step = {ArrowDown: 1, ArrowUp: -1}[event.key];
   const from = /** @type {HTMLElement} */ (event.target);
@@ -26,8 +26,8 @@ function onKeyDown(/** @type {KeyboardEvent} */ event) {
 }
 
 /**
- * A table whose rows may lead somewhere: the link is in the first cell that is no control, and covers its row. A function and no
- * component, so that the types of rows and cells are compared.
+ * A table whose rows may be links, placed in the first cell that is not a control. A function, not a component, so that
+ * row and cell types are checked.
  *
  * @template T
  * @param {{
@@ -55,7 +55,7 @@ export function table({label, columns, rows = [], keyOf, link, isOpen}) {
 }
 
 /**
- * What a list of the API has: its rows, or why there are none.
+ * Renders an API list, or its loading, error or empty state.
  *
  * @param {{list: Listing<any>, empty: any, children: any}} props
  */
@@ -80,7 +80,7 @@ export function Listed({list, empty, children}) {
 }
 
 /**
- * A figure that is absent where the server does not know it.
+ * Formats a number, or a dash if unknown.
  *
  * @param {number | undefined | null} value
  */

@@ -8,11 +8,11 @@ import {Ago} from './time.js';
 /**
  * @typedef {{
  *   at: string, mark: import('./marks.js').MarkState, title: string, text?: string, quote?: string,
- *   detail?: string, list?: string[]}} Step `quote` is what somebody wrote
+ *   detail?: string, list?: string[]}} Step `quote` is free text
  */
 
 /**
- * What happened, from top to bottom: the time of the first step, for the others how long after it.
+ * A timeline: the first step shows its time, the others the time since the start.
  *
  * @param {{start?: string, steps: Step[]}} props
  */

@@ -12,7 +12,7 @@ setInterval(() => attention.get() && now.set(Date.now()), TICK_MS);
 attention.listen(() => now.set(Date.now()));
 
 /**
- * How long ago, with date, time and zone for whoever points at it.
+ * A relative time, with the full time as tooltip.
  *
  * @param {{at?: string | null}} props
  */
@@ -22,7 +22,7 @@ export function Ago({at}) {
 }
 
 /**
- * For how long something has been so.
+ * The time since a state began.
  *
  * @param {{since?: string | null}} props
  */
