@@ -1,32 +1,32 @@
-# Runs EscrowMQ's programs. Read by the installed command (bin/mq) and by that of a source tree, which set before:
+# Runs EscrowMQ's programs. Sourced by the installed command (bin/mq) and by the source tree's command, which first define:
 #   SERVER_JAR, MIGRATE_JAR, CHECK_JAR
-#                            the programs, each with its libraries in the folder lib beside it
-#   START_CACHE              file that lets the server start fast, if it exists; may be empty
+#                            the programs, each with its libraries in the directory lib beside it
+#   START_CACHE              the class cache that speeds up the server's start, if the file exists; may be empty
 #   CONFIG                   file with the server's settings; may be empty
 #   prepare_server           a function that is called before the server starts
 #   help                     a function that prints all commands
-#   MQ_COMMAND               how this command is typed here: what the server suggests begins with it; may be set by the caller
+#   MQ_COMMAND               how the user invokes this command, used in the commands that the server suggests; may be set by the caller
 
 JAVA_FLAGS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders"
 SERVER_FLAGS=$JAVA_FLAGS
-# Large pages where the system has some at hand: a tenth less CPU time for a transactional message. Only Linux knows the flag.
+# Uses huge pages where available, which saves a tenth of the CPU time per transactional message. The flag exists only on Linux.
 [ "$(uname)" != Linux ] || SERVER_FLAGS="$SERVER_FLAGS -XX:+UseTransparentHugePages"
 
 die() { echo "mq: $*" >&2; exit 1; }
 
-# called PATH: as one word for a shell.
+# called PATH: prints the path, quoted as one shell word if necessary.
 called() { case "$1" in *[!A-Za-z0-9_./+-]*) printf "'%s'" "$1" ;; *) echo "$1" ;; esac; }
 
 # ---- finding Java --------------------------------------------------------------------------------
 
-# is_java25 FOLDER [javac]: a Java 25 is installed there, with the compiler if it is asked for.
+# is_java25 FOLDER [javac]: whether the folder contains Java 25, including the compiler if javac is given.
 is_java25() {
   [ -x "$1/bin/java" ] && { [ -z "${2:-}" ] || [ -x "$1/bin/$2" ]; } || return 1
   if [ -r "$1/release" ]; then grep -q '^JAVA_VERSION="25[."]' "$1/release"
   else "$1/bin/java" -version 2>&1 | grep -q 'version "25[."]'; fi
 }
 
-# The folder of the java that the PATH finds.
+# Prints the home directory of the java on the PATH.
 java_on_path() {
   found=$(command -v java) || return 0
   while [ -L "$found" ]; do
@@ -36,7 +36,7 @@ java_on_path() {
   dirname "$(dirname "$found")"
 }
 
-# find_java [javac]: sets JAVA_HOME, or says how to get a Java 25.
+# find_java [javac]: sets JAVA_HOME, or exits with instructions for installing Java 25.
 find_java() {
   if [ -n "${MQ_JAVA_HOME:-}" ]; then
     is_java25 "$MQ_JAVA_HOME" "${1:-}" || die "MQ_JAVA_HOME=$MQ_JAVA_HOME is not a JDK 25; point it at one or unset it"
@@ -56,7 +56,7 @@ find_java() {
   - without the internet: put an unpacked one at $ROOT/runtime"
 }
 
-# How this system gets a Java 25.
+# Prints how to install Java 25 on this system.
 install_java() {
   if command -v brew >/dev/null; then echo "brew install openjdk@25"
   elif command -v apt-get >/dev/null; then echo "apt-get install temurin-25-jdk, from the packages of https://adoptium.net/installation/linux"
@@ -74,10 +74,10 @@ java_exec() {
   exec "$JAVA_HOME/bin/java" $JAVA_FLAGS "-Xmx$heap" ${MQ_JAVA_OPTS:-} "$@"
 }
 
-# Lets the server start in a fraction of the time and answer its first messages sooner: a rehearsal in a scratch folder shows
-# the JVM which classes that takes (JEP 483). Only a convenience: without the file, or with an outdated one, the server starts
-# as well. It must not find the settings of the real server, whose database it would open: neither in the environment nor in
-# the working directory.
+# Creates the class cache (JEP 483), which shortens the server's start and its first responses. A warm-up run in a scratch directory
+# shows the JVM which classes are needed. The cache is optional: the server also starts without it, or with an outdated one.
+# The warm-up must not find the real server's settings in the environment or the working directory, or it would open that
+# server's database.
 prepare_start_cache() {
   echo "preparing fast starts of the server" >&2
   # Not in /tmp, which may be full, read-only, or mounted noexec.
@@ -97,7 +97,7 @@ prepare_start_cache() {
   [ -f "$START_CACHE" ] || echo "mq: starts stay slow; $1 says why" >&2
 }
 
-# server OPTIONS...: translates them into settings and runs the server.
+# server OPTIONS...: translates the options into settings and runs the server.
 server() {
   count=$#
   while [ "$count" -gt 0 ]; do
@@ -141,9 +141,9 @@ server() {
 # client ARGS...: the command line client inside the server jar.
 client() {
   [ -z "$CONFIG" ] || export MQ_CONFIG="$CONFIG"
-  # Moving a store is work for a server's heap and compiler.
+  # Copying or restoring a store needs a server's heap size and the optimizing JIT compiler.
   case "${1:-} ${2:-}" in 'storage copy'|restore\ *) java_exec "${MQ_HEAP:-1g}" -jar "$SERVER_JAR" cli "$@" ;; esac
-  # A program of its own: it has JUnit, which no server should.
+  # A separate program, because it contains JUnit, which must not be in the server.
   if [ "${1:-} ${2:-}" = 'storage check' ]; then shift 2; java_exec "${MQ_HEAP:-1g}" -jar "$CHECK_JAR" "$@"; fi
   java_exec 128m -XX:TieredStopAtLevel=1 -jar "$SERVER_JAR" cli "$@"
 }

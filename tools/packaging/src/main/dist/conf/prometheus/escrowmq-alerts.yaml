@@ -1,9 +1,9 @@
-# Alerts of EscrowMQ for Prometheus: name this file under rule_files, and call the scrape job escrowmq.
-# What each one means and what to do is in docs/operating/alerts.md.
+# Prometheus alerts for EscrowMQ. List this file under rule_files, and name the scrape job escrowmq.
+# docs/operating/alerts.md explains each alert and its remedy.
 #
-# Where one group, member or shard could hide the others behind a sum or a maximum, each has an alert of its own. What the servers
-# of a cluster say is put together, so that a shard that moves to another server begins no alert anew. What follows "or" is for
-# servers that do not tell single groups.
+# Alerts fire per group, member or shard wherever a sum or maximum would let one hide the others. Metrics are aggregated over the
+# servers of a cluster, so that an alert does not restart when a shard moves to another server. The expression after "or" is for
+# servers that do not export per-group metrics.
 groups:
   - name: escrowmq
     rules:
