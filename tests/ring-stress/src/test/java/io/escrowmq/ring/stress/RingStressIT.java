@@ -23,14 +23,18 @@ import org.openjdk.jcstress.infra.runners.TestList;
 /** Runs every race of this package; an outcome that may not happen, or a hang, is a failure. */
 final class RingStressIT {
   private static final Path RUNS = Path.of("target", "jcstress");
+  private static final int MIN_SAMPLES = 101;
 
   @Test
   void everyRaceEndsWell() throws Exception {
     // On whatever processors are free; short strides, because jcstress first tries every length up
     // to the longest.
     String strides = "-strideSize 128 -strideCount 8";
-    String options = "-m quick -time 100 -iters 3 -sc false -af NONE -pth false " + strides;
+    String options = "-m quick -time 10 -sc false -af NONE -pth false " + strides;
     List<String> all = new ArrayList<>(List.of(options.split(" ")));
+    // An iteration ends by the clock, but always completes at least one sample. The number of
+    // iterations therefore guarantees the minimum on a machine of any speed.
+    all.addAll(List.of("-iters", Integer.toString(MIN_SAMPLES)));
     // Of the compilers only the one that moves the most code about: one JVM for each race.
     all.add("-jvmArgs");
     all.add("-XX:-TieredCompilation -XX:+UnlockDiagnosticVMOptions -XX:+StressLCM -XX:+StressGCM");
@@ -83,7 +87,8 @@ final class RingStressIT {
     System.out.printf("%d runs of races, tries of each: %s%n", results.size(), samples);
     assertThat(failures).as("races that ended badly, see %s", log).isEmpty();
     assertThat(samples.keySet()).containsExactlyInAnyOrderElementsOf(TestList.tests());
-    assertThat(samples).allSatisfy((race, tries) -> assertThat(tries).isGreaterThan(100));
+    assertThat(samples)
+        .allSatisfy((race, tries) -> assertThat(tries).isGreaterThanOrEqualTo(MIN_SAMPLES));
   }
 
   private static String describe(TestResult result) {
