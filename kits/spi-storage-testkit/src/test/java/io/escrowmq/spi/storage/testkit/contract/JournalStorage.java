@@ -246,10 +246,11 @@ final class JournalStorage implements Storage {
       return;
     }
     lagging.addAll(group);
-    if (defect == JournalDefect.ACKNOWLEDGES_BEFORE_WRITING && lagging.size() < LAG && accepting) {
-      return;
-    }
-    for (Pending pending : lagging) {
+    // The defective engine always withholds the newest batches, more than the crash suite has in
+    // flight, so a kill at any moment loses batches that the suite has recorded as acknowledged.
+    int withheld = defect == JournalDefect.ACKNOWLEDGES_BEFORE_WRITING && accepting ? LAG : 0;
+    List<Pending> due = lagging.subList(0, Math.max(0, lagging.size() - withheld));
+    for (Pending pending : due) {
       if (defect == JournalDefect.SPLITS_BATCHES) {
         for (Mutation mutation : pending.mutations()) {
           journal.append(JournalCodec.encode(now, List.of(mutation)));
@@ -258,7 +259,7 @@ final class JournalStorage implements Storage {
         journal.append(JournalCodec.encode(now, pending.mutations()));
       }
     }
-    lagging.clear();
+    due.clear();
   }
 
   private void finish(List<Pending> group, long now) {

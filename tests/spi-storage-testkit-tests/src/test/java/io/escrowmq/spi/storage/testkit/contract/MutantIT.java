@@ -123,15 +123,10 @@ class MutantIT {
         DiskFaultContract::aFailedSyncIsNeverAcknowledgedOver);
   }
 
-  /** A kill finds nothing if it comes just after a write, and one run has only a few kills. */
   @Test
   void aKillFindsWhatWasOnlyInMemory() throws Exception {
     JournalEngine engine = new JournalEngine(JournalDefect.ACKNOWLEDGES_BEFORE_WRITING);
-    boolean caught = false;
-    for (int run = 0; run < 3 && !caught; run++) {
-      caught = fails(new Crash(engine), CrashContract::whatWasAcknowledgedSurvivesKills);
-    }
-    assertThat(caught).as("the kills of three runs notice").isTrue();
+    assertCaught(new Crash(engine), CrashContract::whatWasAcknowledgedSurvivesKills);
   }
 
   @Test
