@@ -1,13 +1,11 @@
 package io.escrowmq.clienttests.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.server.process.ServerProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -46,8 +44,6 @@ record GrpcClients(ServerProcess server) {
    */
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
-
   /** As the client is out of the box: it encrypts, and trusts any certificate. */
   ClientConfiguration configuration() {
     return ClientConfiguration.newBuilder()
@@ -56,9 +52,13 @@ record GrpcClients(ServerProcess server) {
         .build();
   }
 
-  /** Started again if need be: the client's patience with a new connection is not to be changed. */
-  static <T> T started(Callable<T> start) {
-    return await().atMost(START_TIMEOUT).ignoreExceptions().until(start, Objects::nonNull);
+  /** Builds and starts a client. */
+  private static <T> T started(Callable<T> start) {
+    try {
+      return start.call();
+    } catch (Exception e) {
+      throw new AssertionError("the client did not start", e);
+    }
   }
 
   Producer producer(String... topics) {

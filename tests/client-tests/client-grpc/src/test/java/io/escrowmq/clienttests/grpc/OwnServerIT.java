@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.server.process.GrpcWarmUp;
 import io.escrowmq.server.process.ServerProcess;
 import java.time.Duration;
 import java.util.List;
@@ -49,32 +50,28 @@ final class OwnServerIT {
             "--escrowmq.security.admin-user=admin",
             "--escrowmq.security.admin-secret=" + SECRET,
             "--escrowmq.grpc.tls=enforced")) {
-      // On a busy machine the client may give up before the server has looked at the signature.
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .untilAsserted(() ->
-              assertThatThrownBy(() -> producer(client(server, "another secret")))
-                  .hasStackTraceContaining("signed in the name of 'admin'"));
+      assertThatThrownBy(() -> producer(client(server, "another secret")))
+          .hasStackTraceContaining("signed in the name of 'admin'");
       assertThatThrownBy(() -> producer(client(server, SECRET).enableSsl(false)))
           .as("without TLS")
           .isInstanceOf(Exception.class);
 
-      Producer producer = GrpcClients.started(() -> producer(client(server, SECRET)));
+      Producer producer = producer(client(server, SECRET));
       SimpleConsumer consumer =
-          GrpcClients.started(() ->
-              PROVIDER
-                  .newSimpleConsumerBuilder()
-                  .setClientConfiguration(client(server, SECRET).build())
-                  .setConsumerGroup("g")
-                  .setAwaitDuration(Duration.ofSeconds(5))
-                  .setSubscriptionExpressions(Map.of("t", FilterExpression.SUB_ALL))
-                  .build());
+          PROVIDER
+              .newSimpleConsumerBuilder()
+              .setClientConfiguration(client(server, SECRET).build())
+              .setConsumerGroup("g")
+              .setAwaitDuration(Duration.ofSeconds(5))
+              .setSubscriptionExpressions(Map.of("t", FilterExpression.SUB_ALL))
+              .build();
       producer.send(message("t", "before").build());
       MessageView before = next(consumer);
       assertThat(body(before)).isEqualTo("before");
 
       server.kill();
       server.restart();
+      GrpcWarmUp.run(server);
       // gRPC tries to connect again after a pause, and calls fail until then.
       await()
           .atMost(Duration.ofMinutes(1))

@@ -1,6 +1,7 @@
 package io.escrowmq.clienttests.grpc;
 
 import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.server.process.GrpcWarmUp;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,6 +62,6 @@ final class Servers implements BeforeAllCallback {
     List<String> all = new ArrayList<>(List.of(settings));
     all.add("--escrowmq.transactions.check-first=1s");
     all.add("--escrowmq.transactions.check-interval=2s");
-    return ServerProcess.start(data, all.toArray(String[]::new));
+    return GrpcWarmUp.run(ServerProcess.start(data, all.toArray(String[]::new)));
   }
 }

@@ -35,18 +35,17 @@ final class TimeoutIT {
 
   @Test
   void theJavaClientGoesOn() throws Exception {
+    // Without topics the start makes no request, which the short timeout could fail.
     Producer producer =
-        GrpcClients.started(() ->
-            GrpcClients.PROVIDER
-                .newProducerBuilder()
-                .setClientConfiguration(
-                    ClientConfiguration.newBuilder()
-                        .setEndpoints(server.grpc())
-                        .setRequestTimeout(Duration.ofSeconds(1))
-                        .build())
-                .setTopics("java")
-                .setMaxAttempts(1)
-                .build());
+        GrpcClients.PROVIDER
+            .newProducerBuilder()
+            .setClientConfiguration(
+                ClientConfiguration.newBuilder()
+                    .setEndpoints(server.grpc())
+                    .setRequestTimeout(Duration.ofSeconds(1))
+                    .build())
+            .setMaxAttempts(1)
+            .build();
     awaitSent(producer);
     server.pause();
     assertThatThrownBy(() -> producer.send(message("java", "meanwhile").build()))

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 record LightProtocol() implements ProtocolUnderTest {
 
   /** Senders of the kit have to hear of a kill, and this client would wait for the restart. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @Override
   public String id() {

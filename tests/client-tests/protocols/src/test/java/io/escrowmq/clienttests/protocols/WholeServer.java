@@ -1,5 +1,6 @@
 package io.escrowmq.clienttests.protocols;
 
+import io.escrowmq.server.process.GrpcWarmUp;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spi.protocol.testkit.Login;
 import io.escrowmq.spi.protocol.testkit.ServerUnderTest;
@@ -21,7 +22,7 @@ final class WholeServer implements ServerUnderTest.Shared, ServerUnderTest.Morta
   private Optional<RemotingAdmin> admin = Optional.empty();
 
   WholeServer(ServerProcess process) {
-    this.process = process;
+    this.process = GrpcWarmUp.run(process);
   }
 
   @Override
@@ -79,6 +80,7 @@ final class WholeServer implements ServerUnderTest.Shared, ServerUnderTest.Morta
   @Override
   public void restart() {
     process.restart();
+    GrpcWarmUp.run(process);
   }
 
   @Override
