@@ -33,11 +33,6 @@ final class MqAdmin implements AutoCloseable {
    */
   private static final long SECONDS_PER_COMMAND = 90;
 
-  /** What the tool prints if a busy server needs longer than the few seconds that it is given. */
-  private static final String TOO_LATE = "RemotingTimeoutException";
-
-  private static final int MOST_ATTEMPTS = 5;
-
   private final String nameServer;
   private final Path home;
   private final Pool pool;
@@ -109,8 +104,8 @@ final class MqAdmin implements AutoCloseable {
   }
 
   /**
-   * A process whose client has its classes, thanks to a first command: while it loads them on a
-   * busy machine, the 3 s pass that it gives the server.
+   * A process whose client has its classes, thanks to a first command: the client waits only 3 s
+   * for its own locks, which loading classes can exceed on a busy machine.
    */
   private Session start() {
     Session session = Session.start(home);
@@ -131,9 +126,6 @@ final class MqAdmin implements AutoCloseable {
       Session known = pool.idle().poll();
       Session session = known == null ? start() : known;
       String printed = session.run(arguments, MqAdminLoop.DONE::equals);
-      for (int i = 1; i < MOST_ATTEMPTS && printed.contains(TOO_LATE); i++) {
-        printed = session.run(arguments, MqAdminLoop.DONE::equals);
-      }
       // Not after a failure: its process has ended.
       pool.idle().add(session);
       return printed;
@@ -162,6 +154,7 @@ final class MqAdmin implements AutoCloseable {
               "-Xmx256m",
               "-XX:TieredStopAtLevel=1",
               "-XX:+UseSerialGC",
+              "-Dcom.rocketmq.remoting.client.connect.timeout=" + MqAdminTimeouts.MIN_TIMEOUT_MS,
               "-Drocketmq.log.root=" + logs,
               "-Drocketmq.client.logRoot=" + logs,
               "-Drocketmq.home.dir=" + home.toAbsolutePath(),

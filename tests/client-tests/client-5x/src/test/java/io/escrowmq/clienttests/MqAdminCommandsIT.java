@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.heartbeat.MessageModel;
@@ -64,30 +65,30 @@ final class MqAdminCommandsIT {
   }
 
   @Test
-  void messagesAreSentTracedAndPrinted() {
+  void messagesAreSentTracedAndPrinted() throws Exception {
     String topic = clients.topic(1);
-    String sent =
-        admin.once(
-            "sendMessage",
-            "-t",
-            topic,
-            "-p",
-            "from-the-tool",
-            "-k",
-            "a-key",
-            "-c",
-            "tag",
-            "-m",
-            "true");
+    assertThat(
+            admin.once(
+                "sendMessage",
+                "-t",
+                topic,
+                "-p",
+                "from-the-tool",
+                "-k",
+                "a-key",
+                "-c",
+                "tag",
+                "-m",
+                "true"))
+        .contains("SEND_OK", broker());
     assertThat(
             admin.once("sendMessage", "-t", topic, "-p", "to-a-queue", "-b", broker(), "-i", "0"))
         .contains("SEND_OK", broker());
-    String id =
-        sent.lines()
-            .filter(line -> line.contains("SEND_OK"))
-            .map(line -> line.strip().split("\\s+", -1)[3])
-            .findFirst()
-            .orElseThrow(() -> new AssertionError(sent));
+    // The trace of sendMessage is unreliable with any broker: the command starts an asynchronous
+    // send of the trace and shuts its client down without waiting. This producer keeps running.
+    DefaultMQProducer traced = new DefaultMQProducer(clients.name("traced"), true, null);
+    traced.setTraceMsgBatchNum(1);
+    String id = clients.start(traced).send(message(clients.topic(1), "traced")).getMsgId();
     await()
         .atMost(Inbox.PATIENCE)
         .untilAsserted(
@@ -305,16 +306,15 @@ final class MqAdminCommandsIT {
     String group = clients.name("broadcasting");
     admin.run("updateSubGroup", "-c", cluster(), "-g", group, "-d", "false");
     Inbox inbox = new Inbox();
-    DefaultMQPushConsumer consumer = clients.pushConsumer(group);
+    RequestRecorder requests = new RequestRecorder();
+    DefaultMQPushConsumer consumer = clients.pushConsumer(group, requests);
     consumer.setMessageModel(MessageModel.BROADCASTING);
     consumer.subscribe(topic, "*");
     consumer.registerMessageListener(inbox);
-    clients.start(consumer);
     clients.producer().send(message(topic, "for-all"));
-    await()
-        .during(Duration.ofSeconds(3))
-        .atMost(Inbox.PATIENCE)
-        .until(() -> inbox.bodies().isEmpty());
+    clients.start(consumer);
+    requests.awaitRefusal(Remoting.PULL_MESSAGE);
+    assertThat(inbox.bodies()).isEmpty();
     admin.run("updateSubGroup", "-c", cluster(), "-g", group, "-d", "true");
     await().atMost(Inbox.PATIENCE).until(() -> inbox.bodies().contains("for-all"));
   }
@@ -346,7 +346,8 @@ final class MqAdminCommandsIT {
   void consumersSayWhereTheyAreAndAreForbiddenToRead() throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("asked");
-    Inbox inbox = clients.inbox(group, topic, "*");
+    RequestRecorder requests = new RequestRecorder();
+    Inbox inbox = clients.inbox(group, topic, "*", requests);
     clients.producer().send(message(topic, "one"));
     inbox.awaitAtLeast(1);
     MessageQueue queue = new MessageQueue(topic, broker(), 0);
@@ -362,13 +363,14 @@ final class MqAdminCommandsIT {
     assertThat(
             api.updateAndGetGroupReadForbidden(brokerAddress(), group, topic, false).getReadable())
         .isFalse();
+    // A pull that was already waiting may still return this message. The next pull is refused.
     clients.producer().send(message(topic, "two"));
-    await()
-        .during(Duration.ofSeconds(2))
-        .atMost(Inbox.PATIENCE)
-        .until(() -> inbox.bodies().size() <= 2);
+    requests.awaitRefusal(Remoting.PULL_MESSAGE);
+    clients.producer().send(message(topic, "three"));
+    requests.awaitRefusal(Remoting.PULL_MESSAGE);
+    assertThat(inbox.bodies()).doesNotContain("three");
     api.updateAndGetGroupReadForbidden(brokerAddress(), group, topic, true);
-    inbox.awaitAtLeast(2);
+    inbox.awaitExactly(List.of("one", "two", "three"));
   }
 
   private static List<String> stats(String topic) {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.producer.SendResult;
@@ -97,12 +96,11 @@ final class MqAdminIT {
     String topic = clients.topic(1);
     String group = clients.name("off");
     admin.run("updateSubGroup", "-c", cluster(), "-g", group, "-s", "false");
-    Inbox inbox = clients.inbox(group, topic, "*");
     clients.producer().send(message(topic, "later"));
-    await()
-        .during(Duration.ofSeconds(3))
-        .atMost(Inbox.PATIENCE)
-        .until(() -> inbox.bodies().isEmpty());
+    RequestRecorder requests = new RequestRecorder();
+    Inbox inbox = clients.inbox(group, topic, "*", requests);
+    requests.awaitRefusal(Remoting.PULL_MESSAGE);
+    assertThat(inbox.bodies()).isEmpty();
     admin.run("updateSubGroup", "-c", cluster(), "-g", group, "-s", "true");
     await().atMost(Inbox.PATIENCE).until(() -> inbox.bodies().contains("later"));
   }

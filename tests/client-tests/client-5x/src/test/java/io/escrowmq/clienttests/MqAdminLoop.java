@@ -24,7 +24,8 @@ final class MqAdminLoop {
   private MqAdminLoop() {}
 
   /** Serves until the input ends. */
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws IOException, IllegalAccessException {
+    MqAdminTimeouts.raise();
     Thread commands = Thread.currentThread();
     Thread.ofPlatform().daemon().name("waker").start(() -> wakeWhatItWaitsFor(commands));
     BufferedReader lines =

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -167,7 +166,8 @@ final class PullConsumerIT {
   @Test
   void aBlockedPullWakesWhenAMessageArrives() throws Exception {
     String topic = clients.topic(1);
-    DefaultMQPullConsumer consumer = new DefaultMQPullConsumer(clients.name("group"));
+    RequestRecorder requests = new RequestRecorder();
+    DefaultMQPullConsumer consumer = new DefaultMQPullConsumer(clients.name("group"), requests);
     consumer.setBrokerSuspendMaxTimeMillis(60_000);
     consumer.setConsumerTimeoutMillisWhenSuspend(90_000);
     clients.start(consumer);
@@ -182,7 +182,10 @@ final class PullConsumerIT {
               }
             },
             Thread::startVirtualThread);
-    await().during(Duration.ofMillis(300)).atMost(Inbox.PATIENCE).until(() -> !blocked.isDone());
+    requests.awaitRequest(Remoting.PULL_MESSAGE);
+    // The marker: a later request on the same connection is answered while the first one waits.
+    assertThat(consumer.pull(queue, "*", 0, 10).getPullStatus()).isEqualTo(PullStatus.NO_NEW_MSG);
+    assertThat(blocked).isNotDone();
 
     clients.producer().send(message(topic, "wake up"));
 

@@ -13,6 +13,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
  * over the client's own connection. Codes and fields: Apache RocketMQ remoting protocol.
  */
 final class Remoting {
+  static final int PULL_MESSAGE = 11;
   static final int QUERY_CONSUMER_OFFSET = 14;
   static final int UPDATE_CONSUMER_OFFSET = 15;
   static final int GET_CONSUMER_LIST = 38;

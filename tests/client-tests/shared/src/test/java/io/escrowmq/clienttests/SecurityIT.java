@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -141,11 +140,11 @@ final class SecurityIT {
         .isInstanceOfSatisfying(
             MQBrokerException.class,
             e -> assertThat(e.getErrorMessage()).contains("Group:others-group"));
-    Inbox inbox = consume("others-group", hook("app", "app-secret"), OPEN);
-    await()
-        .during(Duration.ofSeconds(2))
-        .atMost(Inbox.PATIENCE)
-        .until(() -> inbox.bodies().isEmpty());
+    RequestRecorder requests = new RequestRecorder(hook("app", "app-secret"));
+    Inbox inbox = consume("others-group", requests, OPEN);
+    // Without the list of the group's members, a push consumer takes no queue and never pulls.
+    requests.awaitRefusal(Remoting.GET_CONSUMER_LIST);
+    assertThat(inbox.bodies()).isEmpty();
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.escrowmq.clienttests;
 
-import static org.awaitility.Awaitility.await;
-
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.UUID;
@@ -10,12 +8,12 @@ import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
-import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.remoting.RPCHook;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -69,14 +67,11 @@ final class TestClients implements BeforeEachCallback, AfterEachCallback {
   /** A new topic with this many queues. */
   String topic(int queues) {
     String topic = name("topic");
-    // Tried again, because the client gives this call a few seconds and no more.
-    await()
-        .atMost(Inbox.PATIENCE)
-        .ignoreExceptionsInstanceOf(MQClientException.class)
-        .until(() -> {
-          ClientLine.createTopic(producer, topic, queues);
-          return true;
-        });
+    try {
+      ClientLine.createTopic(producer, topic, queues);
+    } catch (MQClientException e) {
+      throw new AssertionError("cannot create topic " + topic, e);
+    }
     return topic;
   }
 
@@ -89,6 +84,12 @@ final class TestClients implements BeforeEachCallback, AfterEachCallback {
     configure(client);
     client.setSendMsgTimeout(CALL_TIMEOUT_MS);
     client.start();
+    // Creating topics and looking up offsets have a timeout of their own.
+    client
+        .getDefaultMQProducerImpl()
+        .getMqClientFactory()
+        .getMQAdminImpl()
+        .setTimeoutMillis(CALL_TIMEOUT_MS);
     shutdowns.addLast(client::shutdown);
     return client;
   }
@@ -152,8 +153,13 @@ final class TestClients implements BeforeEachCallback, AfterEachCallback {
 
   /** What a member of a group gets of a topic. */
   Inbox inbox(String group, String topic, String tags) throws MQClientException {
+    return inbox(group, topic, tags, null);
+  }
+
+  /** The same with a hook that sees the consumer's requests. */
+  Inbox inbox(String group, String topic, String tags, RPCHook hook) throws MQClientException {
     Inbox inbox = new Inbox();
-    DefaultMQPushConsumer consumer = pushConsumer(group);
+    DefaultMQPushConsumer consumer = pushConsumer(group, hook);
     consumer.subscribe(topic, tags);
     consumer.registerMessageListener(inbox);
     start(consumer);

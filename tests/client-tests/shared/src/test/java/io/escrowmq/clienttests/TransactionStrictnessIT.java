@@ -2,9 +2,7 @@ package io.escrowmq.clienttests;
 
 import static io.escrowmq.clienttests.SendIT.message;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,9 +24,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class TransactionStrictnessIT {
   private static final int SUCCESS = 0;
   private static final int NOT_FOUND = 1;
-
-  /** Long enough for a message that should not appear to have appeared. */
-  private static final Duration A_WHILE = Duration.ofSeconds(2);
 
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 
@@ -151,16 +146,11 @@ final class TransactionStrictnessIT {
     assertThat(String.valueOf(answer.getRemark()).toLowerCase(Locale.ROOT)).contains(recorded);
   }
 
-  /** Nothing else appears for a while, and a message sent now is the next one of the queue. */
+  /** The queue holds these messages and no others: a marker sent now gets the next offset. */
   private void assertStays(String topic, Inbox inbox, List<String> bodies) throws Exception {
-    await()
-        .during(A_WHILE)
-        .atMost(Inbox.PATIENCE)
-        .untilAsserted(
-            () -> assertThat(inbox.bodies()).containsExactlyInAnyOrderElementsOf(bodies));
     assertThat(clients.producer().send(message(topic, "marker")).getQueueOffset())
         .isEqualTo(bodies.size());
     inbox.awaitAtLeast(bodies.size() + 1);
-    assertThat(inbox.bodies()).hasSize(bodies.size() + 1).contains("marker");
+    assertThat(inbox.bodies()).hasSize(bodies.size() + 1).containsAll(bodies).contains("marker");
   }
 }
