@@ -33,8 +33,8 @@ final class Brokers implements Link.Owner {
 
   private final Set<String> producerGroups = ConcurrentHashMap.newKeySet();
   private volatile @Nullable String everyBroker;
-  private long greetedNanos = System.nanoTime();
-  private long searchedNanos = greetedNanos;
+  private long greetedNanos;
+  private long searchedNanos;
 
   /** Answers the requests of brokers, as {@link Link.Owner#asked}. */
   @FunctionalInterface
@@ -47,6 +47,8 @@ final class Brokers implements Link.Owner {
     this.clientId = clientId;
     this.requests = requests;
     this.refresh = refresh;
+    this.greetedNanos = transport.clock().nanos();
+    this.searchedNanos = greetedNanos;
   }
 
   /** The route of a topic says where a broker is. */

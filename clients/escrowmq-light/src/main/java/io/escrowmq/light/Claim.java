@@ -40,14 +40,14 @@ final class Claim {
   /** Empty if no lock is needed. */
   private final String lockOwner;
 
-  private volatile long lockedNanos = System.nanoTime() - LOCK_NANOS;
+  private volatile long lockedNanos;
 
   /** A broker that starts anew has forgotten the lock. */
   private volatile @Nullable Connection lockedOver;
 
   private volatile long committed = Group.NO_OFFSET;
   private boolean givenUp;
-  private long committedNanos = System.nanoTime();
+  private long committedNanos;
   private volatile CompletableFuture<?> commit = Futures.DONE;
   private volatile CompletableFuture<?> renewal = Futures.DONE;
 
@@ -70,6 +70,8 @@ final class Claim {
     this.session = session;
     this.group = listening.group();
     this.queue = queue;
+    this.committedNanos = session.clock().nanos();
+    this.lockedNanos = committedNanos - LOCK_NANOS;
     this.broker = session.routes().brokers().named(queue.broker());
     this.lockOwner = listening.isOrdered() && !isBroadcast() ? owner : "";
   }
@@ -133,7 +135,7 @@ final class Claim {
   }
 
   private CompletableFuture<Boolean> askForLock() {
-    long askedNanos = System.nanoTime();
+    long askedNanos = session.clock().nanos();
     Connection over = broker.ready();
     return session
         .askBriefly(ask(group.locking(Codes.LOCK, queue, lockOwner), Set.of(), () -> true))
@@ -147,7 +149,7 @@ final class Claim {
 
   /** False if the order is at risk, because another member may have the lock. */
   boolean isSafe() {
-    return !locks() || System.nanoTime() - lockedNanos < LOCK_NANOS;
+    return !locks() || session.clock().nanos() - lockedNanos < LOCK_NANOS;
   }
 
   /** For the timer's thread. Without an answer the lock lasts as long as it did. */

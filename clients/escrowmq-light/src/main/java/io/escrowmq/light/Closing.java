@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.ClientClock;
 import java.util.concurrent.TimeUnit;
 
 /** How a client and its subscriptions end. */
@@ -17,13 +18,13 @@ final class Closing {
   }
 
   /** On this thread; but a listener would wait for itself, and gets another one. */
-  static void run(Steps steps) {
+  static void run(ClientClock clock, Steps steps) {
     if (Thread.currentThread() instanceof Workers.Worker) {
-      new Thread(() -> run(steps), "escrowmq-closing").start();
+      new Thread(() -> run(clock, steps), "escrowmq-closing").start();
       return;
     }
     try {
-      steps.until(System.nanoTime() + PATIENCE_NANOS);
+      steps.until(clock.nanos() + PATIENCE_NANOS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

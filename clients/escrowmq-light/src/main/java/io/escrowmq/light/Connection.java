@@ -50,10 +50,10 @@ final class Connection {
   private final Map<Integer, Call> unanswered = new ConcurrentHashMap<>();
   private final AtomicInteger opaques = new AtomicInteger();
   private final AtomicReference<@Nullable IOException> end = new AtomicReference<>();
-  private volatile long heardNanos = System.nanoTime();
+  private volatile long heardNanos;
 
   /** Since when an answer is missed, unless something was heard later. The timer's. */
-  private long missedSinceNanos = heardNanos - 1;
+  private long missedSinceNanos;
 
   /** Hears what no call waits for. Must not block. */
   interface Watcher {
@@ -68,6 +68,8 @@ final class Connection {
     this.transport = transport;
     this.watcher = watcher;
     this.outbox = new Outbox(transport, this::close);
+    this.heardNanos = transport.clock().nanos();
+    this.missedSinceNanos = heardNanos - 1;
   }
 
   /** Begins to connect; calls wait for that. */
@@ -96,7 +98,7 @@ final class Connection {
   }
 
   private void take(Frame frame) {
-    heardNanos = System.nanoTime();
+    heardNanos = transport.clock().nanos();
     if (frame.isAnswer()) {
       Call call = unanswered.remove(frame.opaque());
       if (call != null) {
@@ -118,7 +120,12 @@ final class Connection {
     byte[] body = request.body();
     ByteBuffer head =
         Frames.head(request.code(), opaque, 0, transport.fieldsOf(request), body.length);
-    Call call = new Call(new Call.Bytes(head, ByteBuffer.wrap(body)), limitNanos, receiver);
+    Call call =
+        new Call(
+            new Call.Bytes(head, ByteBuffer.wrap(body)),
+            transport.clock().nanos(),
+            limitNanos,
+            receiver);
     unanswered.put(opaque, call);
     outbox.add(call::take);
     IOException ended = end.get();

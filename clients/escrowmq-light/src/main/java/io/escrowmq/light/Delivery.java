@@ -16,11 +16,13 @@ final class Delivery {
 
   private final List<Held> leases;
   private final AtomicInteger open;
-  private volatile long progressNanos = System.nanoTime();
-  private long renewedNanos = progressNanos;
+  private volatile long progressNanos;
+  private long renewedNanos;
 
-  Delivery(List<Held> leases) {
+  Delivery(List<Held> leases, long nowNanos) {
     this.leases = leases;
+    this.progressNanos = nowNanos;
+    this.renewedNanos = nowNanos;
     this.open = new AtomicInteger(leases.size());
   }
 

@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
 import io.escrowmq.light.internal.Properties;
@@ -40,7 +41,8 @@ public final class EscrowClient implements AutoCloseable {
 
   private EscrowClient(Builder settings) {
     Transport transport =
-        new Transport(settings.tls, settings.signer, settings.timeout, settings.events);
+        new Transport(
+            settings.tls, settings.signer, settings.timeout, settings.events, settings.clock);
     Session.Ids ids = new Session.Ids();
     String clientId = "light-" + ProcessHandle.current().pid() + "-" + ids.next();
     Routes routes = new Routes(transport, settings.servers, clientId, this::asked);
@@ -246,7 +248,7 @@ public final class EscrowClient implements AutoCloseable {
       closing = true;
     }
     subscriptions.forEach(Subscription::beginToClose);
-    Closing.run(this::finish);
+    Closing.run(session.clock(), this::finish);
   }
 
   private void finish(long deadlineNanos) throws InterruptedException {
@@ -282,6 +284,7 @@ public final class EscrowClient implements AutoCloseable {
     private @Nullable CheckBack checkBack;
     private Duration timeout = Duration.ofSeconds(15);
     private ClientEvents events = new ClientEvents() {};
+    private ClientClock clock = ClientClock.SYSTEM;
 
     private Builder(String servers) {
       List<String> each = Stream.of(servers.split("[;,]", -1)).filter(it -> !it.isBlank()).toList();
@@ -338,6 +341,12 @@ public final class EscrowClient implements AutoCloseable {
     /** Who hears what the client does. */
     public Builder events(ClientEvents listener) {
       events = Objects.requireNonNull(listener, "listener");
+      return this;
+    }
+
+    /** Replaces the system clock, for tests. */
+    Builder clock(ClientClock source) {
+      clock = source;
       return this;
     }
 

@@ -129,7 +129,7 @@ final class Exchange implements Call.Receiver {
   }
 
   private void attempt(boolean mayBlock) {
-    long leftNanos = deadlineNanos - System.nanoTime();
+    long leftNanos = deadlineNanos - transport.clock().nanos();
     Connection connection = link.ready();
     if (connection == null) {
       note(link.failure(), "it has not answered yet");

@@ -42,10 +42,10 @@ final class Futures {
     }
   }
 
-  /** False if it has not ended by the deadline, or this thread is interrupted. */
-  static boolean endsInTime(CompletableFuture<?> future, long deadlineNanos) {
+  /** False if it has not ended within the timeout, or this thread is interrupted. */
+  static boolean endsInTime(CompletableFuture<?> future, long timeoutNanos) {
     try {
-      future.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      future.get(timeoutNanos, TimeUnit.NANOSECONDS);
       return true;
     } catch (ExecutionException | CancellationException failed) {
       return true;

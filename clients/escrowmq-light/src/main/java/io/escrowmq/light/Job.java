@@ -140,7 +140,7 @@ final class Job {
   /** The next message is tried here again. */
   private boolean pause(Duration time) {
     failures++;
-    resumeNanos = System.nanoTime() + time.toNanos();
+    resumeNanos = workers.clock().nanos() + time.toNanos();
     return workers.isClosing();
   }
 

@@ -46,7 +46,7 @@ final class Lease implements Held {
 
   @Override
   public boolean isValid() {
-    return !lost && receipt.endsNanos() - System.nanoTime() > 0;
+    return !lost && receipt.endsNanos() - broker.clock().nanos() > 0;
   }
 
   @Override

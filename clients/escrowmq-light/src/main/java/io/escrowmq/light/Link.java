@@ -45,9 +45,9 @@ final class Link implements Connection.Watcher {
 
   private volatile @Nullable Connection greeted;
   private volatile @Nullable IOException failure;
-  private volatile long lostNanos = System.nanoTime();
-  private volatile long nextSearchNanos = lostNanos;
-  private volatile long avoidedUntilNanos = lostNanos;
+  private volatile long lostNanos;
+  private volatile long nextSearchNanos;
+  private volatile long avoidedUntilNanos;
 
   /** What differs between brokers and name servers. Must not block. */
   interface Owner {
@@ -66,6 +66,9 @@ final class Link implements Connection.Watcher {
     this.address = address;
     this.transport = transport;
     this.owner = owner;
+    this.lostNanos = transport.clock().nanos();
+    this.nextSearchNanos = lostNanos;
+    this.avoidedUntilNanos = lostNanos;
   }
 
   String name() {
@@ -84,12 +87,12 @@ final class Link implements Connection.Watcher {
 
   /** True if it is ready, and has given no reason lately to prefer another one. */
   boolean isSound() {
-    return ready() != null && System.nanoTime() - avoidedUntilNanos >= 0;
+    return ready() != null && transport.clock().nanos() - avoidedUntilNanos >= 0;
   }
 
   /** The server refuses or is slow: others are preferred for a second, and it may have moved. */
   void avoid() {
-    avoidedUntilNanos = System.nanoTime() + SECOND_NANOS;
+    avoidedUntilNanos = transport.clock().nanos() + SECOND_NANOS;
     search();
   }
 
@@ -117,7 +120,7 @@ final class Link implements Connection.Watcher {
 
   /** Connects if there is no connection, and asks where the server is; at a measured pace. */
   void search() {
-    long now = System.nanoTime();
+    long now = transport.clock().nanos();
     if (now - nextSearchNanos >= 0) {
       boolean outage = ready() == null && now - lostNanos > OUTAGE_NANOS;
       nextSearchNanos = now + (outage ? SECOND_NANOS : EAGER_NANOS);
@@ -216,7 +219,7 @@ final class Link implements Connection.Watcher {
       log.info("No connection to {}: {}", this, why.toString());
     }
     if (ended.equals(greeted)) {
-      lostNanos = System.nanoTime();
+      lostNanos = transport.clock().nanos();
       transport.tell(events -> events.disconnected(name));
     }
   }

@@ -46,7 +46,7 @@ final class Member {
 
   private final CompletableFuture<Boolean> gone = new CompletableFuture<>();
   private volatile boolean outdated;
-  private volatile long dueNanos = System.nanoTime() + ROUND_NANOS;
+  private volatile long dueNanos;
   private volatile @Nullable ClientException trouble;
   private volatile Stage stage = Stage.IN;
 
@@ -78,6 +78,7 @@ final class Member {
     this.session = session;
     this.group = group;
     this.watcher = watcher;
+    this.dueNanos = session.clock().nanos() + ROUND_NANOS;
     for (Selection selection : group.selections()) {
       String topic = selection.topic();
       topics.put(
@@ -225,7 +226,7 @@ final class Member {
 
   private void ended(@Nullable ClientException failure) {
     if (failure != null) {
-      dueNanos = System.nanoTime() + RETRY_NANOS;
+      dueNanos = session.clock().nanos() + RETRY_NANOS;
       if (trouble == null && stays()) {
         log.warn("{} is held up, and tries again: {}", group, failure.getMessage());
       }

@@ -2,6 +2,7 @@ package io.escrowmq.light;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.Properties;
 import io.escrowmq.light.internal.Request;
 import io.escrowmq.light.internal.StoredMessage;
@@ -139,7 +140,7 @@ public final class Outgoing {
         ByteBuffer.wrap(body),
         Properties.with(properties, Properties.ID, id),
         0,
-        System.currentTimeMillis());
+        ClientClock.SYSTEM.nowMs());
   }
 
   /** The one that it was given, or a new one. */

@@ -42,7 +42,7 @@ final class Popper {
   private final Settlements broker;
   private final AtomicBoolean resting = new AtomicBoolean(true);
   private int mostAtOnce = Listening.MOST_AT_ONCE;
-  private long nextHeartbeatNanos = System.nanoTime();
+  private long nextHeartbeatNanos;
   private boolean notified;
   private volatile boolean listed = true;
   private volatile @Nullable ClientException trouble;
@@ -52,6 +52,7 @@ final class Popper {
     this.listening = workers.listening();
     this.selection = selection;
     this.workers = workers;
+    this.nextHeartbeatNanos = session.clock().nanos();
     this.broker = new Settlements(session, listening, selection.topic(), link, workers.unsettled());
   }
 
@@ -82,13 +83,13 @@ final class Popper {
     if (wanted == 0 || !isWanted()) {
       resting.set(true);
       resume(); // room may have come in between
-    } else if (System.nanoTime() - nextHeartbeatNanos >= 0) {
+    } else if (session.clock().nanos() - nextHeartbeatNanos >= 0) {
       // Makes it a member that operators see. Pops would work without.
       ask(
           listening.group().heartbeat(session.clientId()),
           Set.of(),
           answer -> {
-            nextHeartbeatNanos = System.nanoTime() + Brokers.HEARTBEAT_NANOS;
+            nextHeartbeatNanos = session.clock().nanos() + Brokers.HEARTBEAT_NANOS;
             next();
           });
     } else {
@@ -106,7 +107,10 @@ final class Popper {
   /** Counts as unsettled while it is on its way, so that closing waits for what it brings. */
   private void pop(int count) {
     Request request =
-        inOrder(listening.group().pop(selection, count, listening.leaseTime().toMillis()));
+        inOrder(
+            listening
+                .group()
+                .pop(selection, count, listening.leaseTime().toMillis(), session.clock().nowMs()));
     workers.unsettled().incrementAndGet();
     CompletableFuture<Boolean> more = begin(request, Codes.NOTHING_POPPED).thenApply(this::took);
     Futures.then(
@@ -136,7 +140,7 @@ final class Popper {
     if (messages.isEmpty()) {
       return false;
     }
-    List<Receipt> receipts = Receipt.allOf(answer, messages);
+    List<Receipt> receipts = Receipt.allOf(answer, messages, session.clock().nanos());
     List<Held> leases = new ArrayList<>(messages.size());
     for (int i = 0; i < messages.size(); i++) {
       if (selection.takes(messages.get(i))) {
@@ -156,7 +160,7 @@ final class Popper {
   private void await() {
     notified = true;
     ask(
-        inOrder(listening.group().notification(selection, Group.WAIT_MS)),
+        inOrder(listening.group().notification(selection, Group.WAIT_MS, session.clock().nowMs())),
         Codes.NOTHING_POPPED,
         answer -> next());
   }
@@ -191,7 +195,7 @@ final class Popper {
       log.warn("{}; it is tried again each second", failure.getMessage());
     }
     trouble = failure;
-    nextHeartbeatNanos = System.nanoTime();
+    nextHeartbeatNanos = session.clock().nanos();
     session.transport().later(FAILURE_PAUSE_MS, this::next);
   }
 

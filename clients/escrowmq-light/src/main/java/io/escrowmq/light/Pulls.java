@@ -20,8 +20,7 @@ final class Pulls implements Source, Member.Watcher {
   private final Workers workers;
   private final Member member;
   private final String owner;
-  private final Claim.Place sinceTheStart =
-      new Claim.Place(Group.NO_OFFSET, System.currentTimeMillis() - MARGIN_MS);
+  private final Claim.Place sinceTheStart;
 
   /** By topic. */
   private final Map<String, List<QueueName>> shares = new ConcurrentHashMap<>();
@@ -38,6 +37,7 @@ final class Pulls implements Source, Member.Watcher {
   Pulls(Session session, Workers workers) {
     this.session = session;
     this.workers = workers;
+    this.sinceTheStart = new Claim.Place(Group.NO_OFFSET, session.clock().nowMs() - MARGIN_MS);
     this.owner = session.clientId() + "#" + session.ids().next();
     this.member = new Member(session, workers.listening().group(), this);
   }

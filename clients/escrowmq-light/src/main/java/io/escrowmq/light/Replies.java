@@ -26,7 +26,7 @@ final class Replies {
 
   /** As {@link EscrowClient#request}. */
   Received request(Session session, Sender sender, Outgoing question, Duration patience) {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = session.clock().nanos() + patience.toNanos();
     String correlation = session.ids().next();
     CompletableFuture<Received> reply = new CompletableFuture<>();
     waiting.put(correlation, reply);
@@ -45,7 +45,7 @@ final class Replies {
               reply.completeExceptionally(failure);
             }
           });
-      return await(reply, deadline, stored, question);
+      return await(reply, deadline - session.clock().nanos(), stored, question);
     } finally {
       waiting.remove(correlation);
     }
@@ -59,14 +59,14 @@ final class Replies {
    */
   boolean exchange(Received question, Function<String, Outgoing> reply, Duration patience) {
     Session session = question.origin().session();
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = session.clock().nanos() + patience.toNanos();
     String correlation = session.ids().next();
     CompletableFuture<Received> confirmation = new CompletableFuture<>();
     waiting.put(correlation, confirmation);
     try {
       meetBrokers(session, () -> session.routes().of(question.topic()), deadline);
       return send(question, reply.apply(correlation))
-          && Futures.endsInTime(confirmation, deadline)
+          && Futures.endsInTime(confirmation, deadline - session.clock().nanos())
           && !confirmation.isCancelled();
     } finally {
       waiting.remove(correlation);
@@ -75,10 +75,10 @@ final class Replies {
 
   private static Received await(
       CompletableFuture<Received> reply,
-      long deadline,
+      long timeoutNanos,
       CompletableFuture<Sent> stored,
       Outgoing question) {
-    if (Futures.endsInTime(reply, deadline) && !reply.isCancelled()) {
+    if (Futures.endsInTime(reply, timeoutNanos) && !reply.isCancelled()) {
       return Futures.await(reply, question::toString);
     }
     String why =
@@ -107,14 +107,15 @@ final class Replies {
               routes.brokers().keepAll(route.cluster() + Codes.REPLY_TOPIC);
               return routes.of(route.cluster() + Codes.REPLY_TOPIC);
             });
-    if (Futures.endsInTime(all, deadline) && !all.isCompletedExceptionally()) {
+    if (Futures.endsInTime(all, deadline - session.clock().nanos())
+        && !all.isCompletedExceptionally()) {
       CompletableFuture<?>[] greetings =
           all.join().senders().stream()
               .map(broker -> session.ask(broker, routes.brokers().greeting(), "greeting"))
               .toArray(CompletableFuture<?>[]::new);
-      long now = System.nanoTime();
+      long leftNanos = deadline - session.clock().nanos();
       Futures.endsInTime(
-          CompletableFuture.allOf(greetings), now + Math.min(MEETING_NANOS, (deadline - now) / 2));
+          CompletableFuture.allOf(greetings), Math.min(MEETING_NANOS, leftNanos / 2));
       met = true;
     }
   }
@@ -157,7 +158,7 @@ final class Replies {
             new Request(Codes.SEND_REPLY),
             session.producerGroup(),
             0,
-            System.currentTimeMillis(),
+            session.clock().nowMs(),
             session.ids().next());
     String what = "replying to message " + question.id();
     // Apache RocketMQ says with code 1 that nobody waits.

@@ -58,7 +58,7 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
   }
 
   /** What a name server answered; tells the brokers where they are. */
-  static Route parse(String topic, Json route, Brokers brokers) {
+  static Route parse(String topic, Json route, Brokers brokers, long nowNanos) {
     Map<String, Link> links = new HashMap<>();
     String cluster = "";
     for (Json broker : route.get("brokerDatas").items()) {
@@ -76,19 +76,18 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
       if (broker != null) {
         int write = (permission & WRITE) == 0 ? 0 : queues.get("writeQueueNums").number();
         int read = (permission & READ) == 0 ? 0 : queues.get("readQueueNums").number();
-        shares.add(
-            new Share(broker, Math.max(0, write), Math.max(0, read), true, System.nanoTime()));
+        shares.add(new Share(broker, Math.max(0, write), Math.max(0, read), true, nowNanos));
       }
     }
     return of(shares, cluster);
   }
 
   /** With the brokers that have just gone missing: they keep their places, so no key moves. */
-  Route after(Route before) {
+  Route after(Route before, long nowNanos) {
     List<Share> all = new ArrayList<>(shares);
     for (Share old : before.shares) {
       boolean missing = shares.stream().noneMatch(it -> it.broker().equals(old.broker()));
-      if (exists() && missing && System.nanoTime() - old.listedNanos() < MOST_MISSING_NANOS) {
+      if (exists() && missing && nowNanos - old.listedNanos() < MOST_MISSING_NANOS) {
         all.add(
             new Share(old.broker(), old.writeQueues(), old.readQueues(), false, old.listedNanos()));
       }

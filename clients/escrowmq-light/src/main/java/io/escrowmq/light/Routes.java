@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
 import io.escrowmq.light.internal.Request;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Asks name servers where topics are, and remembers it. Thread-safe; nothing here blocks. */
@@ -48,13 +48,17 @@ final class Routes implements Link.Owner {
     for (Address server : servers) {
       nameServers.add(new Link("name server", server, transport, this));
     }
-    this.favourite = nameServers.get(ThreadLocalRandom.current().nextInt(nameServers.size()));
+    this.favourite = nameServers.get(transport.clock().random().nextInt(nameServers.size()));
   }
 
   /** Begins to connect, so that the first message need not wait for that. */
   void start() {
     favourite.search();
     Future<?> unused = transport.every(SWEEP_MS, this::sweep);
+  }
+
+  ClientClock clock() {
+    return transport.clock();
   }
 
   Brokers brokers() {
@@ -67,7 +71,7 @@ final class Routes implements Link.Owner {
     if (found == null) {
       return ask(topic);
     }
-    if (System.nanoTime() - found.sinceNanos() > FRESH_NANOS) {
+    if (transport.clock().nanos() - found.sinceNanos() > FRESH_NANOS) {
       refresh(topic);
     }
     return CompletableFuture.completedFuture(found.route());
@@ -81,7 +85,7 @@ final class Routes implements Link.Owner {
     }
     // A question is shared with others, whose time ends sooner or later than this.
     CompletableFuture<Route> own = new CompletableFuture<>();
-    long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - transport.clock().nanos());
     Future<?> limit =
         transport.schedule(leftMs, () -> own.completeExceptionally(unanswered(topic)));
     Futures.then(
@@ -158,16 +162,17 @@ final class Routes implements Link.Owner {
 
   private Route learn(String topic, Frame answer) {
     Known before = known.get(topic);
+    long nowNanos = transport.clock().nanos();
     Route route =
         answer.code() == Codes.NO_TOPIC
             ? Route.NONE
-            : Route.parse(topic, answer.json(), brokers)
-                .after(before == null ? Route.NONE : before.route());
+            : Route.parse(topic, answer.json(), brokers, nowNanos)
+                .after(before == null ? Route.NONE : before.route(), nowNanos);
     if (known.size() >= MOST_TOPICS) {
       known.clear();
     }
     if (route.exists()) {
-      known.put(topic, new Known(route, System.nanoTime()));
+      known.put(topic, new Known(route, nowNanos));
     } else {
       known.remove(topic);
     }
@@ -259,7 +264,7 @@ final class Routes implements Link.Owner {
   public void lookUp(Link link) {}
 
   private void sweep() {
-    long now = System.nanoTime();
+    long now = transport.clock().nanos();
     nameServers.forEach(link -> link.sweep(now));
     brokers.sweep(now);
   }

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,7 +33,7 @@ final class Sender {
   private final Session session;
   private final Transport transport;
   private final Semaphore room = new Semaphore(UNITS);
-  private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current().nextInt());
+  private final AtomicInteger turn;
   private final Map<Sequence, CompletableFuture<Sent>> newest = new ConcurrentHashMap<>();
   private final Map<Transaction, CompletableFuture<?>> decisions = new ConcurrentHashMap<>();
 
@@ -62,6 +61,7 @@ final class Sender {
   Sender(Session session) {
     this.session = session;
     this.transport = session.transport();
+    this.turn = new AtomicInteger(transport.clock().random().nextInt());
     callbacks.allowCoreThreadTimeOut(true);
   }
 
@@ -94,7 +94,7 @@ final class Sender {
 
   private CompletableFuture<Sent> whenThereIsRoom(Send send, CompletableFuture<?> previous) {
     try {
-      long leftNanos = send.deadlineNanos - System.nanoTime();
+      long leftNanos = send.deadlineNanos - transport.clock().nanos();
       return room.tryAcquire(unitsOf(send.message), leftNanos, TimeUnit.NANOSECONDS)
           ? send.begin(previous)
           : busy(send.message);
@@ -116,7 +116,7 @@ final class Sender {
   CompletableFuture<Sent> sendPaced(Outgoing message) {
     long deadline = transport.deadline();
     while (callbacks.getQueue().size() >= UNITS) {
-      if (deadline - System.nanoTime() <= 0 || Thread.currentThread().isInterrupted()) {
+      if (deadline - transport.clock().nanos() <= 0 || Thread.currentThread().isInterrupted()) {
         return busy(message);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
@@ -158,11 +158,10 @@ final class Sender {
 
   /** Waits until nothing is unanswered and the application has been told, or the deadline. */
   void drain(long deadlineNanos) throws InterruptedException {
-    if (room.tryAcquire(UNITS, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+    if (room.tryAcquire(UNITS, deadlineNanos - transport.clock().nanos(), TimeUnit.NANOSECONDS)) {
       room.release(UNITS);
     }
-    Futures.endsInTime(
-        Futures.allEnded(decisions.values()), System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
+    Futures.endsInTime(Futures.allEnded(decisions.values()), TimeUnit.SECONDS.toNanos(1));
     callbacks.shutdown();
     // Not for long: it may be a callback that closes the client.
     callbacks.awaitTermination(1, TimeUnit.SECONDS);
@@ -175,8 +174,8 @@ final class Sender {
   /** One message on its way. All its tries are the same but for the field {@code repeated}. */
   private final class Send implements Exchange.Task {
     private final String id;
-    private final long bornMs = System.currentTimeMillis();
-    private final long sinceNanos = System.nanoTime();
+    private final long bornMs = transport.clock().nowMs();
+    private final long sinceNanos = transport.clock().nanos();
     private final Outgoing message;
     private long deadlineNanos;
     private final @Nullable Thread writer;
@@ -305,7 +304,8 @@ final class Sender {
       }
       room.release(unitsOf(message));
       if (failure == null) {
-        transport.tell(events -> events.sent(message.topic(), System.nanoTime() - sinceNanos));
+        transport.tell(
+            events -> events.sent(message.topic(), transport.clock().nanos() - sinceNanos));
         return Objects.requireNonNull(sent);
       }
       ClientException why = Futures.failureOf(failure);

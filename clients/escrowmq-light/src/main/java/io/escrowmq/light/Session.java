@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.Frame;
 import io.escrowmq.light.internal.Group;
 import io.escrowmq.light.internal.Request;
@@ -45,6 +46,10 @@ record Session(
     }
   }
 
+  ClientClock clock() {
+    return transport.clock();
+  }
+
   /** Does not block. */
   CompletableFuture<Frame> ask(Link broker, Request request, String what) {
     return Exchange.begin(transport, new Exchange.Ask(broker, request, what));
@@ -61,7 +66,7 @@ record Session(
     return Exchange.begin(
         transport,
         ask,
-        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * Request.USUAL_LIMIT_MS),
+        clock().nanos() + TimeUnit.MILLISECONDS.toNanos(2 * Request.USUAL_LIMIT_MS),
         false);
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
 import io.escrowmq.light.internal.Receipt;
@@ -54,6 +55,10 @@ final class Settlements {
     return listening;
   }
 
+  ClientClock clock() {
+    return session.clock();
+  }
+
   Link link() {
     return link;
   }
@@ -101,7 +106,7 @@ final class Settlements {
     return Exchange.begin(session.transport(), ask)
         .thenApply(answer ->
             answer.code() == Codes.SUCCESS
-                ? Optional.of(receipt.changedBy(answer))
+                ? Optional.of(receipt.changedBy(answer, session.clock().nanos()))
                 : Optional.empty());
   }
 

@@ -60,7 +60,7 @@ public final class Subscription implements AutoCloseable {
 
   private void care() {
     workers.care();
-    source.care(System.nanoTime());
+    source.care(session.clock().nanos());
     boolean hangs = workers.hangs();
     if (hangs && !hung) {
       log.warn("{} is held up: {}", listening, HANGS);
@@ -75,9 +75,9 @@ public final class Subscription implements AutoCloseable {
    * @return false if the time was up before, or this thread is interrupted
    */
   public boolean awaitStart(Duration patience) {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = session.clock().nanos() + patience.toNanos();
     while (!source.hasStarted() && source.trouble().isEmpty()) {
-      if (deadline - System.nanoTime() <= 0 || Thread.currentThread().isInterrupted()) {
+      if (deadline - session.clock().nanos() <= 0 || Thread.currentThread().isInterrupted()) {
         return false;
       }
       LockSupport.parkNanos(LOOK_NANOS);
@@ -104,7 +104,7 @@ public final class Subscription implements AutoCloseable {
   @Override
   public void close() {
     beginToClose();
-    Closing.run(this::finish);
+    Closing.run(session.clock(), this::finish);
   }
 
   void beginToClose() {
@@ -127,13 +127,13 @@ public final class Subscription implements AutoCloseable {
       } finally {
         abandon();
       }
-      if (!workers.awaitSettled(System.nanoTime() + FAREWELL_NANOS)) {
+      if (!workers.awaitSettled(session.clock().nanos() + FAREWELL_NANOS)) {
         log.warn("{} has ended with messages unfinished; they come again", workers);
       }
     } finally {
       left = source.leave(); // also in a hurry: nobody else would get its queues
     }
-    if (!Futures.endsInTime(left, System.nanoTime() + 3 * FAREWELL_NANOS)) {
+    if (!Futures.endsInTime(left, 3 * FAREWELL_NANOS)) {
       log.debug("{} stays a member until its connection ends", listening);
     }
   }

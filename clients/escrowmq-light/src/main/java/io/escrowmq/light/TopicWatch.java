@@ -26,7 +26,7 @@ final class TopicWatch {
   private final String topic;
   private final Consumer<Route> watcher;
   private final AtomicBoolean looking = new AtomicBoolean();
-  private volatile long nextNanos = System.nanoTime();
+  private volatile long nextNanos;
   private volatile @Nullable Route route;
   private volatile @Nullable ClientException trouble;
   private int looks;
@@ -41,6 +41,7 @@ final class TopicWatch {
     this.group = group;
     this.topic = topic;
     this.watcher = watcher;
+    this.nextNanos = routes.clock().nanos();
   }
 
   /** Null until a name server has answered. */
@@ -73,7 +74,7 @@ final class TopicWatch {
       route = fresh;
       watcher.accept(fresh);
     }
-    nextNanos = System.nanoTime() + pauseAfter(fresh);
+    nextNanos = routes.clock().nanos() + pauseAfter(fresh);
     looking.set(false);
   }
 

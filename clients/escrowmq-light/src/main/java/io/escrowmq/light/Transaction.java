@@ -86,7 +86,7 @@ public final class Transaction {
       request =
           id == null ? request.with("transactionKey", key) : request.with("transactionId", id);
       Route.Place place = places.get(i);
-      long nowMs = System.currentTimeMillis();
+      long nowMs = of.session().clock().nowMs();
       Outgoing message = messages.get(i);
       request =
           message.into(request, of.group(), place.queue(), nowMs, message.id(of.session().ids()));

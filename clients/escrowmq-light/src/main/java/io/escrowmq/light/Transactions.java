@@ -46,7 +46,7 @@ public final class Transactions {
   }
 
   long deadline() {
-    return System.nanoTime() + timeout.toNanos();
+    return session().clock().nanos() + timeout.toNanos();
   }
 
   CompletableFuture<Frame> ask(

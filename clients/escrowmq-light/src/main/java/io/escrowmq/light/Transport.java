@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.Address;
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.Request;
 import io.escrowmq.light.internal.Signer;
 import java.io.IOException;
@@ -31,6 +32,7 @@ final class Transport {
   private volatile @Nullable Signer signer;
   private final Duration timeout;
   private final ClientEvents events;
+  private final ClientClock clock;
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(1, daemons("timer"));
 
@@ -38,11 +40,16 @@ final class Transport {
   private final ExecutorService writers = Executors.newCachedThreadPool(daemons("writer"));
 
   Transport(
-      @Nullable SSLContext tls, @Nullable Signer signer, Duration timeout, ClientEvents events) {
+      @Nullable SSLContext tls,
+      @Nullable Signer signer,
+      Duration timeout,
+      ClientEvents events,
+      ClientClock clock) {
     this.tls = tls;
     this.signer = signer;
     this.timeout = timeout;
     this.events = events;
+    this.clock = clock;
     timer.setRemoveOnCancelPolicy(true);
   }
 
@@ -79,13 +86,17 @@ final class Transport {
     signer = user;
   }
 
+  ClientClock clock() {
+    return clock;
+  }
+
   Duration timeout() {
     return timeout;
   }
 
-  /** When a request that begins now is given up, by {@link System#nanoTime}. */
+  /** When a request that begins now is given up, by {@link ClientClock#nanos}. */
   long deadline() {
-    return System.nanoTime() + timeout.toNanos();
+    return clock.nanos() + timeout.toNanos();
   }
 
   void tell(Consumer<ClientEvents> event) {

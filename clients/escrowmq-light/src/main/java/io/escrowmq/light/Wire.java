@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
@@ -108,7 +107,7 @@ public final class Wire {
             new Request(Codes.SEND),
             session.producerGroup(),
             Request.ANY_QUEUE,
-            System.currentTimeMillis(),
+            session.clock().nowMs(),
             session.ids().next());
     await(session.ask(other.origin().broker(), request, "sending " + message));
   }
@@ -181,7 +180,7 @@ public final class Wire {
                             it -> session.ask(it.broker(), routes.brokers().greeting(), "greeting"))
                         .toList()));
     for (int look = 0; look < PREPARING_LOOKS && routes.outage().isEmpty(); look++) {
-      if (Futures.endsInTime(greeted, System.nanoTime() + LOOK_NANOS)) {
+      if (Futures.endsInTime(greeted, LOOK_NANOS)) {
         return;
       }
     }
@@ -232,11 +231,10 @@ public final class Wire {
         .routes()
         .forSending(topic, session.transport().deadline())
         .thenApply(route -> {
-          String broker =
-              Link.choose(route.senders(), ThreadLocalRandom.current().nextInt()).name();
+          String broker = Link.choose(route.senders(), session.clock().random().nextInt()).name();
           List<QueueName> its =
               route.writeQueues(topic).stream().filter(it -> it.broker().equals(broker)).toList();
-          return its.get(ThreadLocalRandom.current().nextInt(its.size()));
+          return its.get(session.clock().random().nextInt(its.size()));
         });
   }
 
@@ -284,7 +282,7 @@ public final class Wire {
   /** Joins a group whose members share out the queues. What this returns leaves it, and waits. */
   public Runnable join(Group group, Shares shares) {
     Member member = new Member(session, group, shares::shared);
-    Future<?> care = session.transport().every(CARE_MS, () -> member.care(System.nanoTime()));
+    Future<?> care = session.transport().every(CARE_MS, () -> member.care(session.clock().nanos()));
     return () -> {
       care.cancel(false);
       await(member.leave());

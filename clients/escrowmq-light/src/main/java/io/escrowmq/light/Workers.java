@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
 import io.escrowmq.light.internal.Properties;
@@ -84,6 +85,10 @@ final class Workers {
     threads.prestartCoreThread();
   }
 
+  ClientClock clock() {
+    return session.clock();
+  }
+
   Listening listening() {
     return listening;
   }
@@ -112,7 +117,7 @@ final class Workers {
 
   /** Has the messages of one answer worked on. Does not block. */
   void take(List<Held> leases, int bytes) {
-    Delivery delivery = new Delivery(leases);
+    Delivery delivery = new Delivery(leases, session.clock().nanos());
     unsettled.addAndGet(leases.size());
     deliveries.add(delivery);
     workload.popped(leases.size(), bytes);
@@ -191,9 +196,9 @@ final class Workers {
 
   /** Calls the listener; returns what it threw. */
   @Nullable Throwable call(List<Received> messages, Delivery delivery) {
-    long before = System.nanoTime();
+    long before = session.clock().nanos();
     Throwable failure = failureOf(messages);
-    long after = System.nanoTime();
+    long after = session.clock().nanos();
     delivery.progressed(after);
     workload.handled(messages.size(), after - before);
     session
@@ -226,7 +231,7 @@ final class Workers {
 
   /** Renews leases and ends pauses. For the timer's thread. */
   void care() {
-    long now = System.nanoTime();
+    long now = session.clock().nanos();
     deliveries.forEach(delivery -> delivery.renewIfDue(listening.leaseTime(), now));
     for (Job job : List.copyOf(pausing)) {
       if ((closing || job.isDue(now)) && pausing.remove(job)) {
@@ -237,7 +242,7 @@ final class Workers {
 
   /** True if the listener has had messages for so long that they are left to others. */
   boolean hangs() {
-    long now = System.nanoTime();
+    long now = session.clock().nanos();
     return deliveries.stream().anyMatch(delivery -> delivery.hangs(now));
   }
 
@@ -248,7 +253,7 @@ final class Workers {
 
   /** True if brokers have heard of all messages by the deadline. */
   boolean awaitSettled(long deadlineNanos) throws InterruptedException {
-    while (unsettled.get() > 0 && deadlineNanos - System.nanoTime() > 0) {
+    while (unsettled.get() > 0 && deadlineNanos - session.clock().nanos() > 0) {
       TimeUnit.MILLISECONDS.sleep(LOOK_MS);
     }
     return unsettled.get() == 0;

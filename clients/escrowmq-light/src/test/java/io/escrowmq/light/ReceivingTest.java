@@ -29,13 +29,14 @@ final class ReceivingTest {
 
   private final BlockingQueue<String> begun = new LinkedBlockingQueue<>();
   private final Semaphore mayEnd = new Semaphore(0);
+  private final ManualClock clock = new ManualClock();
   private ScriptedServer server;
   private EscrowClient client;
 
   @BeforeEach
   void start() throws IOException {
     server = new ScriptedServer();
-    client = EscrowClient.at(server.address()).start();
+    client = EscrowClient.at(server.address()).clock(clock).start();
   }
 
   @AfterEach
@@ -94,6 +95,8 @@ final class ReceivingTest {
   void anAcknowledgementWaitsForTheReceiptOfARenewal() throws Exception {
     client.listen(ORDERS.lease(Duration.ofSeconds(1)), this::work);
     hand(60_000, "slow");
+    assertThat(begun.take()).isEqualTo("slow");
+    clock.advance(Duration.ofMillis(500));
     ScriptedServer.Asked renewal = server.next(Codes.CHANGE_LEASE);
     mayEnd.release();
     Awaitility.await().until(() -> mayEnd.availablePermits() == 0);

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,7 @@ final class ScriptedServer implements AutoCloseable {
   private final List<Socket> connections = new CopyOnWriteArrayList<>();
   private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
   private volatile Map<String, ScriptedServer> route = Map.of("a", this);
+  private final Semaphore ignored = new Semaphore(0);
   private volatile boolean silent;
 
   /** A request, and the connection that it came on. */
@@ -107,6 +109,11 @@ final class ScriptedServer implements AutoCloseable {
     return next;
   }
 
+  /** Waits until a greeting or a route request has arrived while this server is silent. */
+  void awaitIgnoredRequest() throws InterruptedException {
+    assertThat(ignored.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+  }
+
   /** Requests that the test has not taken yet. */
   int waiting() {
     return asked.size();
@@ -148,7 +155,9 @@ final class ScriptedServer implements AutoCloseable {
     int code = request.frame().code();
     if (code != Codes.ROUTE && code != Codes.HEARTBEAT && code != Codes.UNREGISTER) {
       asked.add(request);
-    } else if (!silent) {
+    } else if (silent) {
+      ignored.release();
+    } else {
       request.answer(Codes.SUCCESS, routeAsJson().getBytes(UTF_8));
     }
   }

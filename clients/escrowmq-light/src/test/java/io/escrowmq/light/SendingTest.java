@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.light.internal.Codes;
+import io.escrowmq.light.internal.Request;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -26,6 +27,13 @@ final class SendingTest {
 
   private static final Outgoing ORDER = Outgoing.to("orders", "one coffee");
 
+  /** Longer than the client's minimum interval between two attempts to connect. */
+  private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(100);
+
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(Request.USUAL_LIMIT_MS);
+  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(1_200);
+
+  private final ManualClock clock = new ManualClock();
   private ScriptedServer server;
   private ScriptedServer other;
   private EscrowClient client;
@@ -34,7 +42,7 @@ final class SendingTest {
   void start() throws IOException {
     server = new ScriptedServer();
     other = new ScriptedServer();
-    client = EscrowClient.at(server.address()).start();
+    client = clientOf(server).start();
   }
 
   @AfterEach
@@ -49,8 +57,21 @@ final class SendingTest {
         Objects.requireNonNull(send.handle((sent, failure) -> failure).join(), "it succeeded"));
   }
 
-  private EscrowClient impatient(String servers) {
-    return EscrowClient.at(servers).timeout(Duration.ofMillis(1_200)).start();
+  private EscrowClient.Builder clientOf(ScriptedServer nameServer) {
+    return EscrowClient.at(nameServer.address()).clock(clock);
+  }
+
+  /** Knows the route already: the timeout of a lookup runs in real time. */
+  private EscrowClient impatient() {
+    EscrowClient own = clientOf(server).timeout(SHORT_TIMEOUT).start();
+    own.session().routes().of(ORDER.topic()).join();
+    return own;
+  }
+
+  /** Closes the request's connection, and lets the client connect again. */
+  private void hangUp(ScriptedServer.Asked request) throws IOException {
+    request.hangUp();
+    clock.advance(RECONNECT_INTERVAL);
   }
 
   /** The one of the two that gets the next request. */
@@ -67,7 +88,7 @@ final class SendingTest {
     CompletableFuture<Sent> sent = client.sendAsync(ORDER);
     ScriptedServer broker = chosen();
     ScriptedServer.Asked first = broker.next();
-    first.hangUp();
+    hangUp(first);
     ScriptedServer.Asked second = broker.next();
     second.stored(7);
 
@@ -115,6 +136,7 @@ final class SendingTest {
     CompletableFuture<Sent> sent = client.sendAsync(ORDER);
     server.next(Codes.SEND);
     server.routesTo(Map.of("a", other));
+    clock.advance(Duration.ofSeconds(1));
     ScriptedServer.Asked again = other.next();
     again.stored(1);
 
@@ -124,10 +146,11 @@ final class SendingTest {
 
   @Test
   void aTryDoesNotUseUpTheTimeOut() throws Exception {
-    try (EscrowClient own = EscrowClient.at(other.address()).start()) {
+    try (EscrowClient own = clientOf(other).start()) {
       other.routesTo(Map.of("a", server));
       CompletableFuture<Sent> sent = own.sendAsync(ORDER);
       ScriptedServer.Asked unanswered = server.next();
+      clock.advance(ATTEMPT_TIMEOUT);
       ScriptedServer.Asked again = server.next();
       again.stored(1);
 
@@ -143,19 +166,21 @@ final class SendingTest {
     assertThat(failureOf(refused).kind()).isEqualTo(ClientException.Kind.REFUSED);
 
     CompletableFuture<Sent> doubtful = client.sendAsync(ORDER);
-    server.next().hangUp();
+    hangUp(server.next());
     server.next().answer(16);
     assertThat(failureOf(doubtful).kind()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
     assertThat(failureOf(doubtful)).hasMessageContainingAll("orders", server.address(), "code 16");
   }
 
   @Test
-  void aPausedBrokerGetsNothingSoNothingIsInDoubt() {
+  void aPausedBrokerGetsNothingSoNothingIsInDoubt() throws Exception {
     other.silent(true);
     server.routesTo(Map.of("a", other));
-    try (EscrowClient own = impatient(server.address())) {
-      assertThat(failureOf(own.sendAsync(ORDER)).kind())
-          .isEqualTo(ClientException.Kind.UNAVAILABLE);
+    try (EscrowClient own = impatient()) {
+      CompletableFuture<Sent> sent = own.sendAsync(ORDER);
+      other.awaitIgnoredRequest();
+      clock.advance(SHORT_TIMEOUT);
+      assertThat(failureOf(sent).kind()).isEqualTo(ClientException.Kind.UNAVAILABLE);
       assertThat(other.waiting()).isZero();
     }
   }
@@ -165,7 +190,7 @@ final class SendingTest {
     other.close();
     try (EscrowClient both =
             EscrowClient.at(other.address() + " , " + server.address() + ";").start();
-        EscrowClient lonely = impatient(other.address())) {
+        EscrowClient lonely = EscrowClient.at(other.address()).timeout(SHORT_TIMEOUT).start()) {
       CompletableFuture<Sent> sent = both.sendAsync(ORDER);
       server.next().stored(5);
 
@@ -279,11 +304,13 @@ final class SendingTest {
 
   @Test
   void shortTimeOutsAddUpToADeadConnection() throws Exception {
-    try (EscrowClient own = impatient(server.address())) {
+    try (EscrowClient own = impatient()) {
       CompletableFuture<Sent> sent = own.sendAsync(ORDER);
       Socket silent = server.next().from();
+      clock.advance(SHORT_TIMEOUT);
 
       assertThat(failureOf(sent).kind()).isEqualTo(ClientException.Kind.OUTCOME_UNKNOWN);
+      clock.advance(ATTEMPT_TIMEOUT.minus(SHORT_TIMEOUT));
       Awaitility.await("the connection to end").until(silent::isClosed);
     }
   }
@@ -297,7 +324,7 @@ final class SendingTest {
             throw new NoClassDefFoundError("metrics");
           }
         };
-    try (EscrowClient own = EscrowClient.at(server.address()).events(broken).start()) {
+    try (EscrowClient own = clientOf(server).events(broken).start()) {
       CompletableFuture<Sent> sent = own.sendAsync(ORDER);
       server.next().stored(9);
       assertThat(sent.join().offset()).isEqualTo(9);
@@ -306,8 +333,7 @@ final class SendingTest {
 
   @Test
   void whoFindsItsKeyInUseDoesNotRollBackTheTransactionOfAnother() throws Exception {
-    try (EscrowClient own =
-        EscrowClient.at(server.address()).transactions("shop", key -> Outcome.UNKNOWN).start()) {
+    try (EscrowClient own = clientOf(server).transactions("shop", key -> Outcome.UNKNOWN).start()) {
       Transaction transaction = own.begin("t-1");
       CompletableFuture<Void> added = CompletableFuture.runAsync(() -> transaction.send(ORDER));
       server.next().answer(Codes.KEY_USED);
@@ -345,8 +371,7 @@ final class SendingTest {
 
   @Test
   void messagesOfATransactionTravelTogetherAndItsCommitNamesThem() throws Exception {
-    try (EscrowClient own =
-        EscrowClient.at(server.address()).transactions("shop", key -> Outcome.UNKNOWN).start()) {
+    try (EscrowClient own = clientOf(server).transactions("shop", key -> Outcome.UNKNOWN).start()) {
       Transaction transaction = own.begin("t-1");
       CompletableFuture<Void> done =
           CompletableFuture.runAsync(() -> {
@@ -357,7 +382,7 @@ final class SendingTest {
         assertThat(add.field("transactionKey")).isEqualTo("t-1");
         add.answer(Codes.SUCCESS, "transactionId", "x");
       }
-      server.next(Codes.DECIDE_TRANSACTION).hangUp();
+      hangUp(server.next(Codes.DECIDE_TRANSACTION));
       ScriptedServer.Asked commit = server.next(Codes.DECIDE_TRANSACTION);
       commit.answer(Codes.TRANSACTION_CONFLICT);
 
@@ -387,8 +412,7 @@ final class SendingTest {
 
   @Test
   void aTransactionThatLacksAMessageCannotCommit() throws Exception {
-    try (EscrowClient own =
-        EscrowClient.at(server.address()).transactions("shop", key -> Outcome.UNKNOWN).start()) {
+    try (EscrowClient own = clientOf(server).transactions("shop", key -> Outcome.UNKNOWN).start()) {
       Transaction transaction = own.begin("t-1");
       CompletableFuture<Void> added = CompletableFuture.runAsync(() -> transaction.send(ORDER));
       server.next().answer(Codes.SYSTEM_ERROR);

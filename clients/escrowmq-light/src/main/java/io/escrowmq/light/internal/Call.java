@@ -23,15 +23,16 @@ public final class Call {
   /** Null once it was taken, to be written or not to be. */
   private final AtomicReference<@Nullable Bytes> unwritten;
 
-  private final long sinceNanos = System.nanoTime();
+  private final long sinceNanos;
   private final long limitNanos;
   private final Receiver receiver;
 
   /** A frame. */
   public record Bytes(ByteBuffer head, ByteBuffer body) {}
 
-  public Call(Bytes frame, long limitNanos, Receiver receiver) {
+  public Call(Bytes frame, long nowNanos, long limitNanos, Receiver receiver) {
     this.unwritten = new AtomicReference<>(frame);
+    this.sinceNanos = nowNanos;
     this.limitNanos = limitNanos;
     this.receiver = receiver;
   }

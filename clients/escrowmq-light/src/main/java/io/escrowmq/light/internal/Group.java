@@ -106,26 +106,26 @@ public record Group(String name, Manner manner, List<Selection> selections) {
   }
 
   /** Lends up to so many messages for a time. It does not wait, so who dies holds no others. */
-  public Request pop(Selection selection, int count, long leaseMs) {
-    return popping(Codes.POP, selection, 0)
+  public Request pop(Selection selection, int count, long leaseMs, long nowMs) {
+    return popping(Codes.POP, selection, 0, nowMs)
         .with("maxMsgNums", count)
         .with("invisibleTime", leaseMs)
         .with("initMode", 0);
   }
 
   /** Waits until a pop may find something. */
-  public Request notification(Selection selection, long waitMs) {
-    return popping(Codes.NOTIFICATION, selection, waitMs);
+  public Request notification(Selection selection, long waitMs, long nowMs) {
+    return popping(Codes.NOTIFICATION, selection, waitMs, nowMs);
   }
 
-  private Request popping(int code, Selection selection, long waitMs) {
+  private Request popping(int code, Selection selection, long waitMs, long nowMs) {
     return about(code)
         .with("topic", selection.topic())
         .with("queueId", Request.ANY_QUEUE)
         .with("expType", selection.type())
         .with("exp", selection.expression())
         .with("pollTime", waitMs)
-        .with("bornTime", System.currentTimeMillis())
+        .with("bornTime", nowMs)
         .within(WAIT_MS + Request.USUAL_LIMIT_MS);
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * RocketMQ 5.x). Immutable.
  *
  * @param pop what the messages of one queue in one answer share
- * @param endsNanos when others may get the message, by {@link System#nanoTime}
+ * @param endsNanos when others may get the message, by {@link ClientClock#nanos}
  */
 public record Receipt(Pop pop, long offset, long endsNanos) {
 
@@ -50,7 +50,7 @@ public record Receipt(Pop pop, long offset, long endsNanos) {
   }
 
   /** Those of the messages in the answer to a pop, in their order. */
-  public static List<Receipt> allOf(Frame answer, List<StoredMessage> messages) {
+  public static List<Receipt> allOf(Frame answer, List<StoredMessage> messages, long nowNanos) {
     Map<Integer, Pop> pops = new HashMap<>();
     for (String entry : answer.field("startOffsetInfo").split(";", -1)) {
       String[] parts = entry.split(" ", -1);
@@ -59,7 +59,7 @@ public record Receipt(Pop pop, long offset, long endsNanos) {
         pops.put(queue, Pop.of(answer, queue, Long.parseLong(parts[2]), "0"));
       }
     }
-    long endsNanos = endOf(answer);
+    long endsNanos = endOf(answer, nowNanos);
     List<Receipt> all = new ArrayList<>(messages.size());
     for (StoredMessage message : messages) {
       Optional<String> own = Properties.find(message.properties(), Properties.RECEIPT);
@@ -74,8 +74,8 @@ public record Receipt(Pop pop, long offset, long endsNanos) {
     return all;
   }
 
-  private static long endOf(Frame answer) {
-    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(answer.number("invisibleTime"));
+  private static long endOf(Frame answer, long nowNanos) {
+    return nowNanos + TimeUnit.MILLISECONDS.toNanos(answer.number("invisibleTime"));
   }
 
   private static Receipt parse(String text, long endsNanos) {
@@ -126,8 +126,9 @@ public record Receipt(Pop pop, long offset, long endsNanos) {
   }
 
   /** The receipt that takes the place of this one after such a change. */
-  public Receipt changedBy(Frame answer) {
-    return new Receipt(Pop.of(answer, pop.queue(), offset, pop.retry()), offset, endOf(answer));
+  public Receipt changedBy(Frame answer, long nowNanos) {
+    return new Receipt(
+        Pop.of(answer, pop.queue(), offset, pop.retry()), offset, endOf(answer, nowNanos));
   }
 
   /** Says that these messages are done. */

@@ -1,5 +1,6 @@
 package io.escrowmq.openmessaging.core;
 
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.Codes;
 import io.escrowmq.light.internal.Frame;
 import io.escrowmq.light.internal.Group;
@@ -137,10 +138,18 @@ public final class Receiver implements AutoCloseable {
     var selection = subscription.selection().get().of(subscription.topic());
     Frame answer =
         popped(
-            broker, group.pop(selection, Math.min(max, MOST_AT_ONCE), subscription.ackTimeoutMs()));
+            broker,
+            group.pop(
+                selection,
+                Math.min(max, MOST_AT_ONCE),
+                subscription.ackTimeoutMs(),
+                ClientClock.SYSTEM.nowMs()));
     List<StoredMessage> messages =
         answer.code() == Codes.SUCCESS ? StoredMessage.allOf(answer.body()) : List.of();
-    List<Receipt> receipts = messages.isEmpty() ? List.of() : Receipt.allOf(answer, messages);
+    List<Receipt> receipts =
+        messages.isEmpty()
+            ? List.of()
+            : Receipt.allOf(answer, messages, ClientClock.SYSTEM.nanos());
     List<Delivery> wanted = new ArrayList<>();
     for (int i = 0; i < messages.size(); i++) {
       Delivery delivery =
@@ -173,7 +182,10 @@ public final class Receiver implements AutoCloseable {
 
   private CompletableFuture<Boolean> notice(String broker, long pollMs) {
     Request request =
-        group.notification(subscription.selection().get().of(subscription.topic()), pollMs);
+        group.notification(
+            subscription.selection().get().of(subscription.topic()),
+            pollMs,
+            ClientClock.SYSTEM.nowMs());
     return connection.start(broker, request, Set.of()).thenApply(Receiver::hasNews);
   }
 
