@@ -1,7 +1,7 @@
 package io.escrowmq.openmessaging.kit;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.openmessaging.api.Message;
 import io.openmessaging.api.MessagingAccessPoint;
@@ -25,25 +25,14 @@ final class FailuresIT {
 
   private static final int LONGEST_BODY = 4 * 1024 * 1024;
 
-  /** The time-out of a request, and something for a busy machine. */
-  private static final Duration IN_TIME = Duration.ofSeconds(6);
-
-  /** A busy machine may be slow once; whoever gets no answer is slow each time. */
-  private static final int ATTEMPTS = 3;
+  /** Detects a call that hangs. A request timeout is reported with an exception type of its own. */
+  private static final Duration DEADLINE = Duration.ofMinutes(1);
 
   @RegisterExtension final Kit kit = new Kit();
 
   private static AbstractThrowableAssert<?, ? extends Throwable> assertFails(
       ThrowingCallable action) {
-    for (int attempt = 1; ; attempt++) {
-      long start = System.nanoTime();
-      AbstractThrowableAssert<?, ? extends Throwable> thrown = assertThatThrownBy(action);
-      Duration took = Duration.ofNanos(System.nanoTime() - start);
-      if (attempt == ATTEMPTS || took.compareTo(IN_TIME) < 0) {
-        assertThat(took).isLessThan(IN_TIME);
-        return thrown;
-      }
-    }
+    return assertTimeout(DEADLINE, () -> assertThatThrownBy(action));
   }
 
   @Test

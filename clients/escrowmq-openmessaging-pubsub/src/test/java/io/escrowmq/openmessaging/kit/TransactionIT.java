@@ -2,6 +2,7 @@ package io.escrowmq.openmessaging.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.openmessaging.api.Action;
 import io.openmessaging.api.Consumer;
@@ -48,6 +49,13 @@ final class TransactionIT {
     return topic;
   }
 
+  /** Sends a marker to the topic's only queue, and checks the messages that came before it. */
+  private void assertNothingElse(String topic, String... bodies) {
+    Kit.send(kit.producer(), topic, "marker");
+    await().atMost(Kit.PATIENCE).until(() -> received.remove("marker"));
+    assertThat(received).containsExactlyInAnyOrder(bodies);
+  }
+
   private TransactionProducer producer(LocalTransactionChecker checker) {
     return kit.started(kit.accessPoint().createTransactionProducer(kit.group(), checker));
   }
@@ -68,7 +76,7 @@ final class TransactionIT {
         Kit.message(topic, "rolled back"), executer, TransactionStatus.RollbackTransaction);
 
     Kit.awaitReceived(received, "committed");
-    Kit.assertStays(received, "committed");
+    assertNothingElse(topic, "committed");
   }
 
   @Test
@@ -109,13 +117,13 @@ final class TransactionIT {
 
     TransactionalResult committed = producer.prepare(Kit.message(topic, "committed"));
     TransactionalResult rolledBack = producer.prepare(Kit.message(topic, "rolled back"));
-    Kit.assertStays(received);
+    assertNothingElse(topic);
     committed.commit();
     rolledBack.rollback();
 
     Kit.awaitReceived(received, "committed");
     assertThatThrownBy(rolledBack::commit).isInstanceOf(OMSTransactionException.class);
-    Kit.assertStays(received, "committed");
+    assertNothingElse(topic, "committed");
     assertThat(committed.getTopic()).isEqualTo(topic);
   }
 

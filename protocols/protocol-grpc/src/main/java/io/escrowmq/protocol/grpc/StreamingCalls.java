@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class StreamingCalls<Q extends Message, A extends Message>
     implements ServerCallHandler<Request<Q>, A> {
 
+  /** An answer must have arrived before the client gives up, however busy both sides are. */
+  private static final long MOST_SPARE_MS = 2_000;
+
   private final CallEnds<Q, A> ends;
   private final GrpcNode node;
   private final Clients clients;
@@ -102,10 +105,14 @@ final class StreamingCalls<Q extends Message, A extends Message>
     return one;
   }
 
-  private final class Waiting extends ServerCall.Listener<Request<Q>> implements Waiter<A> {
+  /** How long a call may wait for messages if {@code leftMs} remain until its deadline. */
+  static long waitMs(long leftMs, long requestTimeoutMs) {
+    // A client gives a call as much more than it wants to wait as any other call may take.
+    long spareMs = Math.min(requestTimeoutMs, MOST_SPARE_MS);
+    return Math.max(leftMs / 2, leftMs - spareMs);
+  }
 
-    /** An answer must have arrived before the client gives up, however busy both sides are. */
-    private static final long MOST_SPARE_MS = 2_000;
+  private final class Waiting extends ServerCall.Listener<Request<Q>> implements Waiter<A> {
 
     private final ServerCall<Request<Q>, A> call;
     private final GrpcCaller caller;
@@ -179,13 +186,8 @@ final class StreamingCalls<Q extends Message, A extends Message>
         return Long.MAX_VALUE;
       }
       long leftMs = Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS));
-      // A client gives a call as much more than it wants to wait as any other call may take.
-      long spareMs =
-          clients
-              .find(caller)
-              .map(client -> Math.min(client.requestTimeoutMs(), MOST_SPARE_MS))
-              .orElse(MOST_SPARE_MS);
-      return Math.max(leftMs / 2, leftMs - spareMs);
+      return waitMs(
+          leftMs, clients.find(caller).map(it -> it.requestTimeoutMs()).orElse(MOST_SPARE_MS));
     }
 
     @Override

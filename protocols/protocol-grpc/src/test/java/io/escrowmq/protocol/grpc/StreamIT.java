@@ -210,11 +210,10 @@ final class StreamIT {
     var answer =
         MessagingServiceGrpc.newBlockingStub(client.channel)
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(client.headers))
-            .withDeadlineAfter(3, TimeUnit.SECONDS)
+            .withDeadlineAfter(4, TimeUnit.SECONDS)
             .receiveMessage(client.receiving("g", "t").clearLongPollingTimeout().build());
     assertThat(answer.next().getStatus().getCode()).isEqualTo(Code.MESSAGE_NOT_FOUND);
-    assertThat(Duration.ofNanos(System.nanoTime() - begin))
-        .isBetween(Duration.ofSeconds(1), Duration.ofMillis(2_500));
+    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(1));
   }
 
   @Test

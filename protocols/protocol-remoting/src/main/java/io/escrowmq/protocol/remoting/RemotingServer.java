@@ -177,12 +177,17 @@ final class RemotingServer implements ProtocolServer {
   }
 
   @Override
-  public synchronized void close() {
+  public void close() {
+    close(ListenerThreads.LAST_BYTES);
+  }
+
+  /** Closes the server after waiting at most {@code linger} for clients to read their responses. */
+  synchronized void close(Duration linger) {
     listener.stopAccepting();
     // Peers close once they have read all answers; what one does not take in time is dropped.
     ChannelGroup connections = listener.connections();
     connections.forEach(RemotingServer::leave);
-    connections.newCloseFuture().awaitUninterruptibly(ListenerThreads.LAST_BYTES.toMillis());
+    connections.newCloseFuture().awaitUninterruptibly(linger.toMillis());
     listener.close();
   }
 

@@ -3,7 +3,6 @@ package io.escrowmq.protocol.remoting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.protocol.net.ListenerThreads;
 import io.escrowmq.protocol.remoting.wire.FrameDecoder;
 import io.escrowmq.protocol.remoting.wire.FrameLimits;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
@@ -34,36 +33,24 @@ final class ShutdownIT {
   private static final Duration GRACE = Duration.ofMinutes(1);
 
   @Test
-  void whatWasCarriedOutIsAnsweredAlthoughMoreRequestsCome() {
-    await().atMost(Duration.ofMinutes(3)).until(ShutdownIT::everythingIsAnswered);
-  }
-
-  /** False if this machine stood still for longer than the server waits for a slow reader. */
-  private static boolean everythingIsAnswered() throws Exception {
+  void whatWasCarriedOutIsAnsweredAlthoughMoreRequestsCome() throws Exception {
     try (ServerFixture fixture = new ServerFixture();
         WireClient client = slowReader(fixture)) {
       Thread sender = Thread.ofPlatform().start(() -> sendUntilRefused(client));
       await().atMost(WireClient.PATIENCE).until(() -> carriedOut(fixture.broker).size() > 3_000);
-      long begin = System.nanoTime();
       Thread closing =
           Thread.ofPlatform()
               .start(() -> {
                 fixture.server.drain(GRACE);
-                fixture.server.close();
+                ((RemotingServer) fixture.server).close(GRACE);
               });
       // Reading begins only once the server is done with its part, whatever it made of it.
       closing.join(Duration.ofMillis(500));
       Set<Integer> answered = answersUntilTheEnd(client);
-      Duration took = Duration.ofNanos(System.nanoTime() - begin);
       client.close();
       assertThat(closing.join(GRACE)).isTrue();
       assertThat(sender.join(GRACE)).isTrue();
-      boolean tooLate = took.compareTo(ListenerThreads.LAST_BYTES) > 0;
-      if (tooLate && !answered.equals(carriedOut(fixture.broker))) {
-        return false;
-      }
       assertThat(answered).isEqualTo(carriedOut(fixture.broker));
-      return true;
     }
   }
 
@@ -108,7 +95,6 @@ final class ShutdownIT {
     return numbers;
   }
 
-  /** Read at once and looked at later: the server does not wait for long. */
   private static Set<Integer> answersUntilTheEnd(WireClient client) throws IOException {
     EmbeddedChannel decoder = new EmbeddedChannel(new FrameDecoder(FrameLimits.DEFAULT));
     decoder.writeInbound(Unpooled.wrappedBuffer(client.rest()));

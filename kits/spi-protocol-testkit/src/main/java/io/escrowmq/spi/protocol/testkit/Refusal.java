@@ -2,8 +2,7 @@ package io.escrowmq.spi.protocol.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.spi.storage.TimeSource;
-import java.time.Duration;
+import java.util.regex.Pattern;
 
 /**
  * How a client heard no.
@@ -12,11 +11,9 @@ import java.time.Duration;
  */
 record Refusal(String reason) {
 
-  /** Longer than any answer takes, and shorter than clients wait for one that does not come. */
-  private static final Duration QUICK = Duration.ofSeconds(15);
-
-  /** A busy machine may be slow once; whoever gets no answer is slow each time. */
-  private static final int TRIES = 3;
+  /** Matches the exceptions with which clients report that no response came. */
+  private static final Pattern TIMEOUT =
+      Pattern.compile("Timeout\\w*Exception|DEADLINE_EXCEEDED|timed out");
 
   /** What a client does. */
   @FunctionalInterface
@@ -24,16 +21,14 @@ record Refusal(String reason) {
     void make() throws Exception;
   }
 
-  /** Makes a call that must fail soon. */
+  /**
+   * Makes a call that must fail because the server refuses it, not because the client times out.
+   */
   static Refusal of(String what, Call call) {
-    Exception refused = new Exception("not tried");
-    Duration took = QUICK;
-    for (int i = 0; i < TRIES && took.compareTo(QUICK) >= 0; i++) {
-      long before = TimeSource.system().nanos();
-      refused = failureOf(what, call);
-      took = Duration.ofNanos(TimeSource.system().nanos() - before);
+    Exception refused = failureOf(what, call);
+    for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
+      assertThat(cause.toString()).as("refusal of %s", what).doesNotContainPattern(TIMEOUT);
     }
-    assertThat(took).as("time until %s was refused with %s", what, refused).isLessThan(QUICK);
     return new Refusal(reason(refused));
   }
 
