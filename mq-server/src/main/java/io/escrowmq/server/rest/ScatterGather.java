@@ -19,7 +19,6 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param brokers all brokers, in a stable order
  * @param parameters returns the value of a query parameter, or null
- * @param body wraps a whole array
  */
 public record ScatterGather(
     List<String> brokers,
@@ -51,7 +50,7 @@ public record ScatterGather(
 
   /** The request's body, read by the same rules as in a controller. */
   public <T> T body(Class<T> type) {
-    return JsonRequests.read(body.array(), type);
+    return JsonRequests.read(bodyBytes(), type);
   }
 
   /** The same request with another body. */
@@ -66,7 +65,7 @@ public record ScatterGather(
   }
 
   BrokerResponse send(String broker, Map<String, String> changedParameters) {
-    return transport.send(broker, changedParameters, body.array());
+    return transport.send(broker, changedParameters, bodyBytes());
   }
 
   /** Sends the request to one broker after the other, and returns the responses by broker. */
@@ -74,5 +73,11 @@ public record ScatterGather(
     Map<String, BrokerResponse> responses = new LinkedHashMap<>();
     brokers.forEach(broker -> responses.put(broker, send(broker, changedParameters)));
     return responses;
+  }
+
+  private byte[] bodyBytes() {
+    byte[] bytes = new byte[body.remaining()];
+    body.duplicate().get(bytes);
+    return bytes;
   }
 }
