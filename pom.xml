@@ -124,6 +124,7 @@
     <logback.version>1.5.34</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <hikaricp.version>7.0.2</hikaricp.version>
+    <jdbi.version>3.55.0</jdbi.version>
     <h2.version>2.4.240</h2.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <postgresql.version>42.7.11</postgresql.version>
@@ -415,6 +416,11 @@
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jdbi</groupId>
+        <artifactId>jdbi3-core</artifactId>
+        <version>${jdbi.version}</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

@@ -39,7 +39,6 @@ import io.escrowmq.storage.jdbc.writing.TailCache;
 import io.escrowmq.storage.jdbc.writing.Watchdog;
 import io.escrowmq.storage.jdbc.writing.Writer;
 import io.escrowmq.storage.jdbc.writing.WriterSession;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +47,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,8 +124,8 @@ final class Engine implements AutoCloseable {
             new Buckets(new BucketLimits(options.bucketBytes(), settings.retention())),
             new Decisions());
     try {
-      try (Connection connection = connections.await(context.time())) {
-        new Schema(connections, Schema.STORE).prepare(connection);
+      try (Handle handle = connections.await(context.time())) {
+        new Schema(connections, Schema.STORE).prepare(handle);
       }
       StoreClaim claim = new StoreClaim(connections);
       Engine engine = new Engine(settings, context, claim, lock, cache, own(claim, cache));
@@ -134,7 +135,7 @@ final class Engine implements AutoCloseable {
       if (lock != null) {
         lock.close();
       }
-      throw e instanceof RuntimeException unchecked
+      throw e instanceof RuntimeException unchecked && !(e instanceof JdbiException)
           ? unchecked
           : SqlFailure.unavailable("the database cannot be opened", e);
     }

@@ -10,17 +10,17 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.storage.jdbc.database.Ids;
 import io.escrowmq.storage.jdbc.database.Reads;
 import io.escrowmq.storage.jdbc.rows.Records;
-import io.escrowmq.storage.jdbc.rows.RowMapper;
 import io.escrowmq.storage.jdbc.writing.Decisions;
 import io.escrowmq.storage.jdbc.writing.DueFloors;
 import io.escrowmq.storage.jdbc.writing.HeldRow;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jdbi.v3.core.mapper.RowMapper;
+import org.jdbi.v3.core.statement.StatementContext;
 
 /** Reads of held messages, all from the database. */
 record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
@@ -33,33 +33,40 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
 
   @Override
   public Optional<HeldMessage> get(HoldId id) {
-    return readers.read(sql ->
-        sql.first(
-            ENTRY.replace("queue_id", "queue_id, " + Records.COLUMNS) + "where hold_id = ?",
-            row -> {
-              HoldEntry entry = entry(row);
+    return readers.read(handle ->
+        handle
+            .select(
+                ENTRY.replace("queue_id", "queue_id, " + Records.COLUMNS) + "where hold_id = ?",
+                readers.id(id))
+            .map((row, _) -> {
+              HoldEntry entry = HeldRow.entry(row, cache.heads());
               return new HeldMessage(
                   entry, new Records().read(row, 7, entry.queue(), Records.Stamp.NONE));
-            },
-            readers.id(id)));
+            })
+            .findFirst());
   }
 
   @Override
   public HoldStatus status(HoldId id) {
     // In this order: a hold that is decided in between is found as a decision.
-    Optional<HoldId> held =
-        readers.read(
-            sql -> sql.first("select 1 from mq_hold where hold_id = ?", row -> id, readers.id(id)));
+    Optional<Integer> held =
+        readers.read(handle ->
+            handle
+                .select("select 1 from mq_hold where hold_id = ?", readers.id(id))
+                .mapTo(int.class)
+                .findFirst());
     if (held.isPresent()) {
       return HoldStatus.HELD;
     }
     return readers
-        .read(sql ->
-            sql.first(
-                "select state, queue_offset, position, decided_ms from mq_decision"
-                    + " where hold_id = ?",
-                Decisions::read,
-                readers.id(id)))
+        .read(handle ->
+            handle
+                .select(
+                    "select state, queue_offset, position, decided_ms from mq_decision"
+                        + " where hold_id = ?",
+                    readers.id(id))
+                .map((row, _) -> Decisions.read(row))
+                .findFirst())
         .map(cache.decisions()::remembered)
         .orElse(HoldStatus.UNKNOWN);
   }
@@ -74,16 +81,18 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
     long firstMs = Long.MIN_VALUE;
     try {
       List<HoldEntry> found =
-          readers.read(sql ->
-              sql.list(
-                  ENTRY
-                      + "where kind = ? and wake_at_ms >= ? and wake_at_ms < ?"
-                      + " order by wake_at_ms, hold_id fetch first ? rows only",
-                  this::entry,
-                  kind.code(),
-                  look.fromMs(),
-                  beforeMs,
-                  limit));
+          readers.read(handle ->
+              handle
+                  .select(
+                      ENTRY
+                          + "where kind = ? and wake_at_ms >= ? and wake_at_ms < ?"
+                          + " order by wake_at_ms, hold_id fetch first ? rows only",
+                      kind.code(),
+                      look.fromMs(),
+                      beforeMs,
+                      limit)
+                  .map(this::entry)
+                  .list());
       firstMs = found.isEmpty() ? beforeMs : found.getFirst().wakeAtMs();
       return found;
     } finally {
@@ -92,20 +101,20 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
   }
 
   private List<HoldEntry> dueAfter(HoldKind kind, HoldEntry after, long beforeMs, int limit) {
-    return readers.read(sql ->
-        sql.list(
-            ENTRY
-                + "where kind = ? and wake_at_ms < ? and wake_at_ms >= ?"
-                + " and (wake_at_ms > ? or (wake_at_ms = ? and hold_id > ?))"
-                + " order by wake_at_ms, hold_id fetch first ? rows only",
-            this::entry,
-            kind.code(),
-            beforeMs,
-            after.wakeAtMs(),
-            after.wakeAtMs(),
-            after.wakeAtMs(),
-            readers.id(after.id()),
-            limit));
+    return readers.read(handle ->
+        handle
+            .createQuery(
+                ENTRY
+                    + "where kind = :kind and wake_at_ms < :beforeMs and wake_at_ms >= :afterMs"
+                    + " and (wake_at_ms > :afterMs or (wake_at_ms = :afterMs and hold_id > :afterId))"
+                    + " order by wake_at_ms, hold_id fetch first :limit rows only")
+            .bind("kind", kind.code())
+            .bind("beforeMs", beforeMs)
+            .bind("afterMs", after.wakeAtMs())
+            .bind("afterId", readers.id(after.id()))
+            .bind("limit", limit)
+            .map(this::entry)
+            .list());
   }
 
   @Override
@@ -119,29 +128,33 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
     String stretch = "where kind = ? and hold_id " + (after.isEmpty() ? ">= ? " : "> ? ");
     Object from = readers.id(after.orElse(FIRST));
     Optional<HoldId> last =
-        readers.read(sql ->
-            sql.first(
-                "select hold_id from mq_hold "
-                    + stretch
-                    + "order by hold_id offset ? rows fetch first 1 rows only",
-                row -> Ids.read(row, "hold_id"),
-                kind.code(),
-                from,
-                look - 1));
+        readers.read(handle ->
+            handle
+                .select(
+                    "select hold_id from mq_hold "
+                        + stretch
+                        + "order by hold_id offset ? rows fetch first 1 rows only",
+                    kind.code(),
+                    from,
+                    look - 1)
+                .map((row, _) -> Ids.read(row, "hold_id"))
+                .findFirst());
     List<Optional<HoldEntry>> found =
-        readers.read(sql ->
-            sql.list(
-                ENTRY.replace("queue_id", "queue_id, message_keys")
-                    + stretch
-                    + "and hold_id <= ? and message_keys like ? escape '!' order by hold_id",
-                row ->
+        readers.read(handle ->
+            handle
+                .select(
+                    ENTRY.replace("queue_id", "queue_id, message_keys")
+                        + stretch
+                        + "and hold_id <= ? and message_keys like ? escape '!' order by hold_id",
+                    kind.code(),
+                    from,
+                    readers.id(last.orElse(LAST)),
+                    "%" + key.replaceAll("[!%_]", "!$0") + "%")
+                .map((row, _) ->
                     List.of(row.getString("message_keys").split(" ")).contains(key)
-                        ? Optional.of(entry(row))
-                        : Optional.empty(),
-                kind.code(),
-                from,
-                readers.id(last.orElse(LAST)),
-                "%" + key.replaceAll("[!%_]", "!$0") + "%"));
+                        ? Optional.of(HeldRow.entry(row, cache.heads()))
+                        : Optional.<HoldEntry>empty())
+                .list());
     return new Matches(found.stream().flatMap(Optional::stream).toList(), last);
   }
 
@@ -153,42 +166,37 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
         cache.decisions().sinceMs(),
         after,
         limit,
-        row -> new DecidedHold(Ids.read(row, "hold_id"), Decisions.read(row)));
+        (row, _) -> new DecidedHold(Ids.read(row, "hold_id"), Decisions.read(row)));
   }
 
   /** Rows in the order of their ids, of those that a condition with one parameter is true for. */
   private <T> List<T> page(
       String select, Object value, Optional<HoldId> after, int limit, RowMapper<T> mapper) {
     String order = "order by hold_id fetch first ? rows only";
-    return readers.read(sql ->
+    return readers.read(handle ->
         after.isEmpty()
-            ? sql.list(select + order, mapper, value, limit)
-            : sql.list(
-                select + "and hold_id > ? " + order,
-                mapper,
-                value,
-                readers.id(after.get()),
-                limit));
+            ? handle.select(select + order, value, limit).map(mapper).list()
+            : handle
+                .select(select + "and hold_id > ? " + order, value, readers.id(after.get()), limit)
+                .map(mapper)
+                .list());
   }
 
   @Override
   public Map<HoldGroup, Long> counts() {
-    Map<HoldGroup, Long> counts = new HashMap<>();
-    return readers.read(sql ->
-        sql.query(
-            "select h.kind, q.topic, count(*) from mq_hold h join mq_queue q on q.queue_id ="
-                + " h.queue_id group by h.kind, q.topic",
-            row -> {
-              while (row.next()) {
-                counts.put(
+    return readers.read(handle ->
+        handle
+            .select(
+                "select h.kind, q.topic, count(*) from mq_hold h join mq_queue q on q.queue_id ="
+                    + " h.queue_id group by h.kind, q.topic")
+            .map((row, _) ->
+                Map.entry(
                     new HoldGroup(HoldKind.ofCode(row.getInt(1)), row.getString(2)),
-                    row.getLong(3));
-              }
-              return counts;
-            }));
+                    row.getLong(3)))
+            .collectToMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  private HoldEntry entry(ResultSet row) throws SQLException {
+  private HoldEntry entry(ResultSet row, StatementContext context) throws SQLException {
     return HeldRow.entry(row, cache.heads());
   }
 }

@@ -42,7 +42,10 @@ record JdbcIndex(Readers readers, Heads heads) implements MessageIndex {
   }
 
   private List<Message> page(Query query, long hash, long below, int limit) {
-    return readers.read(sql ->
-        sql.list(FIND, Records.stamped(heads), hash, below, query.fromMs(), query.toMs(), limit));
+    return readers.read(handle ->
+        handle
+            .select(FIND, hash, below, query.fromMs(), query.toMs(), limit)
+            .map(Records.stamped(heads))
+            .list());
   }
 }

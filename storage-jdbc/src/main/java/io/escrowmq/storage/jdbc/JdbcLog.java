@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.statement.Query;
 
 /**
  * Reads of visible messages: bounds and the newest messages from memory, the others from the
@@ -107,14 +108,17 @@ final class JdbcLog implements MessageLog {
     QueueHead head = heads.find(queue);
     return head == null
         ? 0
-        : readers.read(sql -> {
+        : readers.read(handle -> {
           long low = head.min();
           long high = head.next();
           while (low < high) {
             long middle = (low + high) >>> 1;
             // A message that is gone meanwhile was too old in any case.
             boolean older =
-                sql.first(STORE_TIME, row -> row.getLong(1) < timeMs, head.id(), middle)
+                handle
+                    .select(STORE_TIME, head.id(), middle)
+                    .map((row, _) -> row.getLong(1) < timeMs)
+                    .findFirst()
                     .orElse(true);
             if (older) {
               low = middle + 1;
@@ -128,7 +132,8 @@ final class JdbcLog implements MessageLog {
 
   @Override
   public Optional<Message> at(long position) {
-    return readers.read(sql -> sql.first(AT, Records.stamped(heads), position));
+    return readers.read(
+        handle -> handle.select(AT, position).map(Records.stamped(heads)).findFirst());
   }
 
   @Override
@@ -206,15 +211,11 @@ final class JdbcLog implements MessageLog {
     private void read(int rows, int mostBodyBytes) {
       // Offsets have no gaps: no plan, however bad its guess, reads more rows than wanted.
       long to = Math.min(head.next(), from + rows);
-      readers.read(sql ->
-          sql.query(
-              select,
-              row -> collect(row, mostBodyBytes),
-              mostBodyBytes,
-              head.id(),
-              from,
-              to,
-              rows));
+      readers.read(handle -> {
+        try (Query query = handle.select(select, mostBodyBytes, head.id(), from, to, rows)) {
+          return query.scanResultSet((result, _) -> collect(result.get(), mostBodyBytes));
+        }
+      });
     }
 
     private List<Message> collect(ResultSet row, int mostBodyBytes) throws SQLException {

@@ -9,7 +9,6 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.storage.jdbc.database.Readers;
 import io.escrowmq.storage.jdbc.rows.Records;
-import io.escrowmq.storage.jdbc.rows.RowMapper;
 import io.escrowmq.storage.jdbc.writing.Caretaker;
 import io.escrowmq.storage.jdbc.writing.Counters;
 import io.escrowmq.storage.jdbc.writing.JobQueue;
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jdbi.v3.core.mapper.RowMapper;
 
 /** Retention, verification, figures. */
 record JdbcMaintenance(
@@ -101,16 +101,15 @@ record JdbcMaintenance(
 
   private List<Checked> page(long after) {
     RowMapper<Message> stamped = Records.stamped(cache.heads());
-    return readers.read(sql ->
-        sql.list(
-            MESSAGES,
-            row -> {
+    return readers.read(handle ->
+        handle
+            .select(MESSAGES, after, PAGE)
+            .map((row, context) -> {
               // Its own checksum, which a message with one of its sender's has besides.
-              Message message = stamped.map(row);
+              Message message = stamped.map(row, context);
               boolean intact = Message.crcOf(message.body()) == row.getInt("body_crc");
               return new Checked(message.position(), message.size(), intact);
-            },
-            after,
-            PAGE));
+            })
+            .list());
   }
 }

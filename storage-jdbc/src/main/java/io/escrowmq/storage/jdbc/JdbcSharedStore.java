@@ -19,14 +19,14 @@ import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.Shard;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.PreparedBatch;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,26 +73,26 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
           "servers cannot share a database of h2: use PostgreSQL or MariaDB, or set"
               + " escrowmq.cluster.shards=0");
     }
-    try (Connection connection = connections.await(context.time())) {
-      String schema = connections.schema(connection);
+    try (Handle handle = connections.await(context.time())) {
+      String schema = connections.schema(handle);
       if (schema == null) {
         throw new SQLException("the schema of the database URL does not exist", "3F000");
       }
-      connections.dialect().requireFit(connection);
+      connections.dialect().requireFit(handle);
       Optional<SessionLocks> locks = connections.dialect().locks();
       if (locks.isPresent()) {
-        takeTurn(connection, locks.get(), context.time());
+        takeTurn(handle, locks.get(), context.time());
       }
-      new Schema(connections, Schema.CLUSTER).prepare(connection);
+      new Schema(connections, Schema.CLUSTER).prepare(handle);
       JdbcSharedStore store = new JdbcSharedStore(settings, context, connections, schema);
       try {
-        store.prepare(new Sql(connection), shards);
+        store.prepare(handle, shards);
       } catch (SQLException | RuntimeException e) {
         store.close();
         throw e;
       }
       return store;
-    } catch (SQLException e) {
+    } catch (SQLException | JdbiException e) {
       throw SqlFailure.unavailable("the shared database cannot be opened", e);
     }
   }
@@ -102,10 +102,10 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
    * migration fails if another session makes it at the same moment. The lock ends with the
    * connection.
    */
-  private static void takeTurn(Connection connection, SessionLocks locks, TimeSource time)
+  private static void takeTurn(Handle handle, SessionLocks locks, TimeSource time)
       throws SQLException {
     long beganNs = time.nanos();
-    while (!locks.takeTurn(connection)) {
+    while (!locks.takeTurn(handle)) {
       if (time.nanos() - beganNs > TURN_NS) {
         throw new SQLException("another server has been preparing it for a minute", "55P03");
       }
@@ -133,17 +133,17 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     }
   }
 
-  private void prepare(Sql sql, int shards) throws SQLException {
+  private void prepare(Handle handle, int shards) throws SQLException {
     int known = shards().size();
     compare(known, shards);
     for (int shard = 0; shard < shards; shard++) {
       String name = SchemaNames.ofShard(schema, shard);
       if (connections.options().schema() == JdbcOptions.SchemaPolicy.MIGRATE) {
-        make(sql, "create schema if not exists " + connections.quoted(name));
+        make(handle, "create schema if not exists " + connections.quoted(name));
       }
       if (shard >= known) {
         make(
-            sql,
+            handle,
             "insert into mq_lease (shard, schema_name, server, epoch, address, until_ms)"
                 + " values (?, ?, '', 0, '', 0)",
             shard,
@@ -153,9 +153,9 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   /** Makes something, unless another server is just doing so. */
-  private static void make(Sql sql, String statement, Object... values) throws SQLException {
+  private static void make(Handle handle, String statement, Object... values) throws SQLException {
     try {
-      int _ = SerializationFailures.repeated(() -> sql.update(statement, values));
+      int _ = SerializationFailures.repeated(() -> handle.execute(statement, values));
     } catch (SQLException e) {
       if (!SqlFailure.isDuplicate(e)) {
         throw e;
@@ -178,16 +178,17 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     String leases =
         "select shard, server, epoch, address, until_ms > %s as live from mq_lease order by shard"
             .formatted(clockMs);
-    return shared.read(sql ->
-        sql.list(
-            leases,
-            row ->
+    return shared.read(handle ->
+        handle
+            .select(leases)
+            .map((row, _) ->
                 new ShardState(
                     row.getInt("shard"),
                     row.getString("server"),
                     row.getLong("epoch"),
                     row.getString("address"),
-                    row.getBoolean("live"))));
+                    row.getBoolean("live")))
+            .list());
   }
 
   @Override
@@ -195,22 +196,23 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     String live =
         "select server, address, http_address, takes_shards from mq_server where until_ms > %s order by server"
             .formatted(clockMs);
-    return shared.read(sql ->
-        sql.list(
-            live,
-            row ->
+    return shared.read(handle ->
+        handle
+            .select(live)
+            .map((row, _) ->
                 new ServerState(
                     row.getString("server"),
                     row.getString("address"),
                     row.getString("http_address"),
-                    row.getBoolean("takes_shards"))));
+                    row.getBoolean("takes_shards")))
+            .list());
   }
 
   @Override
   public void announce(ServerState self, Duration timeToLive) {
-    List<Object> values =
-        List.of(
-            self.address(), self.http(), self.takesShards(), timeToLive.toMillis(), self.name());
+    Object[] values = {
+      self.address(), self.http(), self.takesShards(), timeToLive.toMillis(), self.name()
+    };
     String renew =
         "update mq_server set address = ?, http_address = ?, takes_shards = ?, until_ms = "
             + clockMs
@@ -239,8 +241,11 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
                 + " where shard = ? and epoch = ? and (server = '' or until_ms <= %1$s)")
             .formatted(clockMs);
     return shared
-        .read(sql ->
-            sql.first("select epoch from mq_lease where shard = ?", row -> row.getLong(1), shard))
+        .read(handle ->
+            handle
+                .select("select epoch from mq_lease where shard = ?", shard)
+                .mapTo(long.class)
+                .findFirst())
         .filter(epoch -> update(take, server, timeToLive.toMillis(), shard, epoch) == 1)
         .map(epoch -> new ShardLease(shard, server, epoch + 1));
   }
@@ -287,6 +292,6 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   private int update(String change, Object... values) {
-    return shared.read(sql -> sql.update(change, values));
+    return shared.read(handle -> handle.execute(change, values));
   }
 }

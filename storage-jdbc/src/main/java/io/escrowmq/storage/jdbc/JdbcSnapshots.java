@@ -35,8 +35,8 @@ record JdbcSnapshots(
               new Buckets(buckets.limits()),
               decisions);
       boolean _ =
-          reads.read(sql -> {
-            QueueEnds.publish(sql.connection(), connections.dialect(), cache);
+          reads.read(handle -> {
+            QueueEnds.publish(handle, connections.dialect(), cache);
             return true;
           });
       JdbcEscrow escrow = new JdbcEscrow(reads, cache);

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jdbi.v3.core.statement.StatementContext;
 
 /** Reads of table rows, all from the database. */
 final class JdbcTables implements Tables {
@@ -36,12 +37,11 @@ final class JdbcTables implements Tables {
 
   @Override
   public Optional<TableRow> get(String table, Bytes key) {
-    return readers.read(sql ->
-        sql.first(
-            select + "where table_name = ? and row_key = ?",
-            JdbcTables::row,
-            table,
-            key.toArray()));
+    return readers.read(handle ->
+        handle
+            .select(select + "where table_name = ? and row_key = ?", table, key.toArray())
+            .map(JdbcTables::row)
+            .findFirst());
   }
 
   @Override
@@ -55,10 +55,14 @@ final class JdbcTables implements Tables {
       while (Integer.bitCount(some.size()) != 1) {
         some.add(some.getFirst());
       }
-      String query =
-          select + "where table_name = ? and row_key in (?" + ", ?".repeat(some.size() - 1) + ")";
       readers
-          .read(sql -> sql.list(query, JdbcTables::row, table, some))
+          .read(handle ->
+              handle
+                  .createQuery(select + "where table_name = :table and row_key in (<keys>)")
+                  .bind("table", table)
+                  .bindList("keys", some)
+                  .map(JdbcTables::row)
+                  .list())
           .forEach(row -> rows.put(row.key(), row));
     }
     return rows;
@@ -79,7 +83,8 @@ final class JdbcTables implements Tables {
     }
     values.add(limit);
     String page = select + where + "order by row_key fetch first ? rows only";
-    return readers.read(sql -> sql.list(page, JdbcTables::row, values.toArray()));
+    return readers.read(
+        handle -> handle.select(page, values.toArray()).map(JdbcTables::row).list());
   }
 
   @Override
@@ -96,7 +101,7 @@ final class JdbcTables implements Tables {
   }
 
   private List<String> nameAfter(String table) {
-    return readers.read(sql -> sql.list(nextName, row -> row.getString("table_name"), table));
+    return readers.read(handle -> handle.select(nextName, table).mapTo(String.class).list());
   }
 
   /** The first key after all that begin with the prefix; empty if there is none. */
@@ -111,7 +116,7 @@ final class JdbcTables implements Tables {
     return Optional.empty();
   }
 
-  private static TableRow row(ResultSet row) throws SQLException {
+  private static TableRow row(ResultSet row, StatementContext context) throws SQLException {
     return new TableRow(
         Bytes.wrap(row.getBytes("row_key")),
         Bytes.wrap(row.getBytes("row_value")),

@@ -144,6 +144,7 @@ final class Modules {
           Map.entry("com.google", Set.of("protocol.grpc", "storage.raft")),
           Map.entry("com.alipay", Set.of("storage.raft")),
           Map.entry("java.sql", Set.of("storage.jdbc", "storage.check", "inbox", "journal")),
+          Map.entry("org.jdbi", Set.of("storage.jdbc", "storage.check")),
           Map.entry("javax.sql", Set.of("storage.jdbc", "inbox", "journal")),
           Map.entry(
               "org.rocksdb",

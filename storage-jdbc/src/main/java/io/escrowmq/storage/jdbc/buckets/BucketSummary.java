@@ -1,6 +1,8 @@
 package io.escrowmq.storage.jdbc.buckets;
 
 import io.escrowmq.storage.jdbc.database.Readers;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -27,33 +29,22 @@ public record BucketSummary(
   public static BucketSummary read(Readers readers, Bucket bucket, long deletions) {
     Sums sums = new Sums();
     long[] ends =
-        readers.read(sql ->
-            sql.query(
-                "select min(position), max(position) from %s".formatted(bucket.messages()),
-                row -> {
-                  row.next();
-                  long first = row.getLong(1);
-                  return row.wasNull() ? new long[] {0, -1} : new long[] {first, row.getLong(2)};
-                }));
+        readers.read(handle ->
+            handle
+                .select(
+                    "select coalesce(min(position), 0), coalesce(max(position), -1) from %s"
+                        .formatted(bucket.messages()))
+                .map((row, _) -> new long[] {row.getLong(1), row.getLong(2)})
+                .one());
+    String select =
+        ("select queue_id, max(queue_offset) + 1, count(*), sum(size_bytes), max(store_ms)"
+                + " from %s where position between ? and ? group by queue_id")
+            .formatted(bucket.messages());
     for (long from = ends[0]; from <= ends[1]; from += PAGE) {
       long first = from;
       long last = Math.min(from + PAGE - 1, ends[1]);
-      readers.read(sql ->
-          sql.query(
-              ("select queue_id, max(queue_offset) + 1, count(*), sum(size_bytes), max(store_ms)"
-                      + " from %s where position between ? and ? group by queue_id")
-                  .formatted(bucket.messages()),
-              row -> {
-                while (row.next()) {
-                  sums.next.merge(row.getInt(1), row.getLong(2), Math::max);
-                  sums.messages += row.getLong(3);
-                  sums.bytes += row.getLong(4);
-                  sums.newestMs = Math.max(sums.newestMs, row.getLong(5));
-                }
-                return sums;
-              },
-              first,
-              last));
+      readers.read(handle ->
+          handle.select(select, first, last).reduceResultSet(sums, (sum, row, _) -> sum.add(row)));
     }
     return new BucketSummary(
         bucket, deletions, sums.messages, sums.bytes, sums.newestMs, Map.copyOf(sums.next));
@@ -64,5 +55,13 @@ public record BucketSummary(
     private long messages;
     private long bytes;
     private long newestMs = -1;
+
+    private Sums add(ResultSet row) throws SQLException {
+      next.merge(row.getInt(1), row.getLong(2), Math::max);
+      messages += row.getLong(3);
+      bytes += row.getLong(4);
+      newestMs = Math.max(newestMs, row.getLong(5));
+      return this;
+    }
   }
 }

@@ -2,10 +2,10 @@ package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mishap;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Set;
+import org.jdbi.v3.core.Handle;
 
 /**
  * What the database keeps of its commits, by the settings that it had when the writer connected.
@@ -17,11 +17,11 @@ import java.util.Set;
 public record CommitDurability(Set<Mishap> written, Set<Mishap> durable, Optional<String> warning) {
 
   /** Asks the database; the connection has no transaction. */
-  public static CommitDurability of(Dialect dialect, Connection connection) throws SQLException {
+  public static CommitDurability of(Dialect dialect, Handle handle) throws SQLException {
     return new CommitDurability(
-        dialect.survives(connection, false),
-        dialect.survives(connection, true),
-        dialect.durabilityWarning(connection));
+        dialect.survives(handle, false),
+        dialect.survives(handle, true),
+        dialect.durabilityWarning(handle));
   }
 
   public Set<Mishap> survives(Durability durability) {

@@ -3,8 +3,6 @@ package io.escrowmq.storage.jdbc.database;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -13,6 +11,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,8 +69,8 @@ public final class Connections {
   }
 
   /** The schema of a connection, on MariaDB its database; null if it has none. */
-  public @Nullable String schema(Connection connection) throws SQLException {
-    return driver.schema(connection);
+  public @Nullable String schema(Handle handle) throws SQLException {
+    return driver.schema(handle.getConnection());
   }
 
   /** Asks the database if no connection has yet; throws {@code Unavailable} if it is away then. */
@@ -79,9 +79,9 @@ public final class Connections {
     if (known != null) {
       return known;
     }
-    try (Connection connection = openExisting("schema")) {
-      return dialectOf(connection);
-    } catch (SQLException e) {
+    try (Handle handle = openExisting("schema")) {
+      return dialectOf(handle);
+    } catch (SQLException | JdbiException e) {
       throw SqlFailure.unavailable("the database did not say what it is", e);
     }
   }
@@ -96,9 +96,9 @@ public final class Connections {
    *
    * @throws StoreTakenOver if it was
    */
-  public void requireLease(Connection connection) throws SQLException {
+  public void requireLease(Handle handle) throws SQLException {
     if (shard.isPresent()) {
-      shard.get().require(new Sql(connection), quoted(shard.get().cluster()));
+      shard.get().require(handle, quoted(shard.get().cluster()));
     }
   }
 
@@ -109,7 +109,7 @@ public final class Connections {
    *
    * @throws SQLException the last one if it took too long, or what waiting does not change
    */
-  public Connection await(TimeSource time) throws SQLException {
+  public Handle await(TimeSource time) throws SQLException {
     long began = time.nanos();
     for (boolean first = true; ; first = false) {
       try {
@@ -132,12 +132,12 @@ public final class Connections {
   }
 
   /** A connection of its own for a role, which the database shows to its administrator. */
-  public Connection open(String role) throws SQLException {
+  public Handle open(String role) throws SQLException {
     return openWith(driver.properties(options, role));
   }
 
   /** The same, but an embedded database that is not there is not created. */
-  Connection openExisting(String role) throws SQLException {
+  Handle openExisting(String role) throws SQLException {
     Properties properties = driver.properties(options, role);
     if (driver.embedded()) {
       properties.setProperty("IFEXISTS", "TRUE");
@@ -145,7 +145,7 @@ public final class Connections {
     return openWith(properties);
   }
 
-  private Connection openWith(Properties properties) throws SQLException {
+  private Handle openWith(Properties properties) throws SQLException {
     properties.putAll(options.url().parameters());
     properties.putAll(driver.fixedProperties());
     List<String> hosts = driver.hosts(options.url());
@@ -153,38 +153,39 @@ public final class Connections {
     for (String host : hosts) {
       try {
         return connect(host, properties, hosts.size() > 1);
-      } catch (SQLException e) {
+      } catch (SQLException | JdbiException e) {
+        SQLException failure = SqlFailure.unwrap(e);
         if (last != null) {
-          e.addSuppressed(last);
+          failure.addSuppressed(last);
         }
-        last = e;
+        last = failure;
       }
     }
     throw requireNonNull(last);
   }
 
-  private Connection connect(String host, Properties properties, boolean oneOfSeveral)
+  private Handle connect(String host, Properties properties, boolean oneOfSeveral)
       throws SQLException {
-    Connection connection = DriverManager.getConnection(host, properties);
+    Handle handle = JdbiFactory.create(() -> DriverManager.getConnection(host, properties)).open();
     try {
-      if (oneOfSeveral && !driver.takesWrites(connection)) {
+      if (oneOfSeveral && !driver.takesWrites(handle)) {
         throw new SQLNonTransientConnectionException(host + " is read-only", "08001");
       }
       if (shard.isPresent()) {
-        driver.setSchema(connection, shard.get().schema());
+        driver.setSchema(handle.getConnection(), shard.get().schema());
       }
-      dialectOf(connection).prepare(connection);
-      return connection;
+      dialectOf(handle).prepare(handle);
+      return handle;
     } catch (SQLException | RuntimeException e) {
-      connection.close();
+      handle.close();
       throw e;
     }
   }
 
-  private Dialect dialectOf(Connection connection) throws SQLException {
+  private Dialect dialectOf(Handle handle) throws SQLException {
     Dialect known = dialect;
     if (known == null) {
-      known = SerializationFailures.repeated(() -> driver.dialect(connection, options));
+      known = SerializationFailures.repeated(() -> driver.dialect(handle, options));
       dialect = known;
     }
     return known;

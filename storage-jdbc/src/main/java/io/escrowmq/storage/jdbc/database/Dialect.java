@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.statement.SqlStatement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,30 +27,35 @@ public sealed interface Dialect permits PostgresDialect, PlainDialect, MariaDbDi
     return id;
   }
 
-  /** The condition that a column has one of some values, with {@link #oneOf} as parameters. */
+  /** Returns the condition that a column has one of the values; see {@link #bindOneOf}. */
   default String isOneOf(String column, Object[] values) {
     return column + " = any(?)";
   }
 
-  /** The parameters of {@link #isOneOf}. */
-  default List<Object> oneOf(Connection connection, ColumnType type, Object[] values)
-      throws SQLException {
-    return List.of(connection.createArrayOf(type.postgres(), values));
+  /**
+   * Replaces {@code <oneOf>} in the statement with the condition of {@link #isOneOf}, and binds the
+   * values.
+   *
+   * @param position the number of positional parameters before the condition; none may follow it
+   */
+  default <S extends SqlStatement<S>> S bindOneOf(
+      S statement, int position, String column, ColumnType type, Object[] values) {
+    return statement.define("oneOf", isOneOf(column, values)).bind(position, type.array(values));
   }
 
   /** Executes the statement for every row; the number of rows it changed. */
-  int execute(Connection connection, Bulk bulk, List<@Nullable Object[]> rows) throws SQLException;
+  int execute(Handle handle, Bulk bulk, List<@Nullable Object[]> rows) throws SQLException;
 
   /** Throws {@code Unavailable}, with what to do, if the server is another product or too old. */
-  default void requireFit(Connection connection) throws SQLException {}
+  default void requireFit(Handle handle) throws SQLException {}
 
   /** Why this database cannot hold every text, if so. */
-  default Optional<String> narrow(Connection connection) throws SQLException {
+  default Optional<String> narrow(Handle handle) {
     return Optional.empty();
   }
 
   /** Prepares every fresh connection; fails if its host must not be used. */
-  default void prepare(Connection connection) throws SQLException {}
+  default void prepare(Handle handle) throws SQLException {}
 
   /** The isolation level of reads, each of which is one statement. */
   default int readerIsolation() {
@@ -56,7 +63,7 @@ public sealed interface Dialect permits PostgresDialect, PlainDialect, MariaDbDi
   }
 
   /** Prepares the writer's connection, outside a transaction. */
-  default void prepareWriter(Connection connection) throws SQLException {}
+  default void prepareWriter(Handle handle) throws SQLException {}
 
   /**
    * Empty if the database has no locks that hold on all of its nodes. Then only new rows of {@code
@@ -88,23 +95,23 @@ public sealed interface Dialect permits PostgresDialect, PlainDialect, MariaDbDi
   }
 
   /** Begins a transaction whose commit need not reach the disk, if the database has such. */
-  default void relax(Connection connection) throws SQLException {}
+  default void relax(Handle handle) {}
 
   /** After a commit, makes it as durable as asked if the commit alone did not. */
-  default void harden(Connection connection, boolean durable) throws SQLException {}
+  default void harden(Handle handle, boolean durable) {}
 
   /**
    * Begins a transaction on a fresh connection in which every read sees what the first one does,
    * however long it takes, and whatever others do to the tables.
    */
-  default void freeze(Connection connection) throws SQLException {
-    connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-    connection.setAutoCommit(false);
+  default void freeze(Handle handle) throws SQLException {
+    handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+    handle.begin();
   }
 
   /** What a commit survives, durable or relaxed, by the settings of the database. */
-  Set<Mishap> survives(Connection writer, boolean durable) throws SQLException;
+  Set<Mishap> survives(Handle writer, boolean durable) throws SQLException;
 
   /** Why the database does not keep what it commits, if so. */
-  Optional<String> durabilityWarning(Connection connection) throws SQLException;
+  Optional<String> durabilityWarning(Handle handle);
 }

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ sealed interface Driver permits PostgresDriver, MariaDbDriver, H2Driver {
   }
 
   /** Whether one of several hosts is the right one. */
-  default boolean takesWrites(Connection connection) throws SQLException {
+  default boolean takesWrites(Handle handle) {
     return true;
   }
 
@@ -51,7 +52,7 @@ sealed interface Driver permits PostgresDriver, MariaDbDriver, H2Driver {
   }
 
   /** Asks the database what it is. */
-  Dialect dialect(Connection connection, JdbcOptions options) throws SQLException;
+  Dialect dialect(Handle handle, JdbcOptions options) throws SQLException;
 
   static Driver of(JdbcUrl url) {
     if (url.text().startsWith("jdbc:postgresql:")) {

@@ -1,9 +1,10 @@
 package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.HoldId;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
 import java.sql.SQLException;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.HandleCallback;
+import org.jdbi.v3.core.JdbiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,35 +16,35 @@ public final class FrozenReads implements Reads, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(FrozenReads.class);
 
-  private final Connection connection;
+  private final Handle handle;
   private final Dialect dialect;
 
-  private FrozenReads(Connection connection, Dialect dialect) {
-    this.connection = connection;
+  private FrozenReads(Handle handle, Dialect dialect) {
+    this.handle = handle;
     this.dialect = dialect;
   }
 
   /** Begins the transaction; throws {@code Unavailable} if the database does not answer. */
   public static FrozenReads begin(Connections connections) {
     try {
-      Connection connection = connections.openExisting("backup");
+      Handle handle = connections.openExisting("backup");
       try {
-        connections.dialect().freeze(connection);
-      } catch (SQLException e) {
-        connection.close();
+        connections.dialect().freeze(handle);
+      } catch (SQLException | JdbiException e) {
+        handle.close();
         throw e;
       }
-      return new FrozenReads(connection, connections.dialect());
-    } catch (SQLException e) {
+      return new FrozenReads(handle, connections.dialect());
+    } catch (SQLException | JdbiException e) {
       throw SqlFailure.unavailable("the database did not begin a snapshot", e);
     }
   }
 
   @Override
-  public <T> T read(Read<T> read) {
+  public <T> T read(HandleCallback<T, SQLException> read) {
     try {
-      return read.on(new Sql(connection));
-    } catch (SQLException e) {
+      return read.withHandle(handle);
+    } catch (SQLException | JdbiException e) {
       throw SqlFailure.unavailable("the database did not answer a read of the snapshot", e);
     }
   }
@@ -59,9 +60,9 @@ public final class FrozenReads implements Reads, AutoCloseable {
 
   @Override
   public void close() {
-    try (connection) {
-      connection.rollback();
-    } catch (SQLException e) {
+    try (handle) {
+      handle.rollback();
+    } catch (JdbiException e) {
       LOG.warn("the end of a snapshot was not heard: {}", SqlFailure.firstLine(e));
     }
   }

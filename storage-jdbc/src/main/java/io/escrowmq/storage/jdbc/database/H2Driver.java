@@ -1,8 +1,8 @@
 package io.escrowmq.storage.jdbc.database;
 
-import java.sql.Connection;
 import java.util.Locale;
 import java.util.Properties;
+import org.jdbi.v3.core.Handle;
 
 /** H2, within this process. */
 record H2Driver() implements Driver {
@@ -25,7 +25,7 @@ record H2Driver() implements Driver {
   }
 
   @Override
-  public Dialect dialect(Connection connection, JdbcOptions options) {
+  public Dialect dialect(Handle handle, JdbcOptions options) {
     return new H2Dialect();
   }
 }

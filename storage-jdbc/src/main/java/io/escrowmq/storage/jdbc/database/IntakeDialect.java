@@ -1,13 +1,12 @@
 package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.IntakeScope;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jdbi.v3.core.Handle;
 
 /** What differs between databases when applications leave messages in them. Stateless. */
 public sealed interface IntakeDialect {
@@ -22,7 +21,7 @@ public sealed interface IntakeDialect {
    * The transactions that may have inserted into a table and not ended, under names that do not
    * come again; empty if the database does not tell.
    */
-  default Optional<Set<String>> writers(Sql sql, String table) throws SQLException {
+  default Optional<Set<String>> writers(Handle handle, String table) {
     return Optional.empty();
   }
 
@@ -40,14 +39,14 @@ public sealed interface IntakeDialect {
    *
    * @param table the name of a table by its suffix
    */
-  Optional<String> missingRights(Sql sql, UnaryOperator<String> table) throws SQLException;
+  Optional<String> missingRights(Handle handle, UnaryOperator<String> table);
 
   /**
    * What an administrator should change about an intake that works, a sentence each.
    *
    * @param table the name of a table or function by what follows {@code escrow_intake}
    */
-  default List<String> advice(Sql sql, UnaryOperator<String> table) throws SQLException {
+  default List<String> advice(Handle handle, UnaryOperator<String> table) {
     return List.of();
   }
 
@@ -119,8 +118,8 @@ public sealed interface IntakeDialect {
      * in advance.
      */
     @Override
-    public Optional<Set<String>> writers(Sql sql, String table) throws SQLException {
-      Set<String> found = Set.copyOf(sql.list(WRITERS, row -> row.getString(1), table, table));
+    public Optional<Set<String>> writers(Handle handle, String table) {
+      Set<String> found = handle.select(WRITERS, table, table).mapTo(String.class).set();
       return found.stream().anyMatch(name -> name.startsWith(UNKNOWN))
           ? Optional.empty()
           : Optional.of(found);
@@ -145,12 +144,14 @@ public sealed interface IntakeDialect {
     }
 
     @Override
-    public Optional<String> missingRights(Sql sql, UnaryOperator<String> table)
-        throws SQLException {
+    public Optional<String> missingRights(Handle handle, UnaryOperator<String> table) {
       List<String> missing = new ArrayList<>();
       for (Right right : RIGHTS) {
         String name = table.apply(right.suffix);
-        if (!sql.isTrue("select has_table_privilege(?, ?)", name, right.privilege)) {
+        if (!handle
+            .select("select has_table_privilege(?, ?)", name, right.privilege)
+            .mapTo(boolean.class)
+            .one()) {
           missing.add("no " + right.privilege + " on " + name);
         }
       }
@@ -158,10 +159,10 @@ public sealed interface IntakeDialect {
     }
 
     @Override
-    public List<String> advice(Sql sql, UnaryOperator<String> table) throws SQLException {
+    public List<String> advice(Handle handle, UnaryOperator<String> table) {
       String intake = table.apply("");
       List<String> advice = new ArrayList<>();
-      for (String role : sql.list(WIDE_RIGHTS, row -> row.getString(1), intake, intake)) {
+      for (String role : handle.select(WIDE_RIGHTS, intake, intake).mapTo(String.class).list()) {
         advice.add(
             "The role %1$s may choose the ids of its rows, and stop the messages of other applications with them. Let an administrator run: revoke insert on %2$s from %1$s; grant insert (%3$s) on %2$s to %1$s;"
                 .formatted(role, intake, MESSAGE_COLUMNS));
@@ -169,12 +170,12 @@ public sealed interface IntakeDialect {
       String function =
           intake.replaceFirst(
               "escrow_intake$", "escrowmq_send(text, bytea, text, text, jsonb, text, timestamptz)");
-      if (sql.isTrue(OLD_FUNCTIONS, function)) {
+      if (handle.select(OLD_FUNCTIONS, function).mapTo(boolean.class).findFirst().orElse(false)) {
         advice.add(
             "Its functions are older than this server: they break prepared transactions (XA) and take messages that cannot be sent. Let an administrator run the script of ./mq intake ddl again; tables and rows stay.");
       }
       String index = table.apply("_by_tx");
-      if (sql.isTrue(OLD_INDEX, index)) {
+      if (handle.select(OLD_INDEX, index).mapTo(boolean.class).one()) {
         advice.add(
             "Nobody needs the index %1$s any more, and it makes each insert slower. Let an administrator run: drop index %1$s;"
                 .formatted(index));
@@ -207,7 +208,7 @@ public sealed interface IntakeDialect {
     }
 
     @Override
-    public Optional<String> missingRights(Sql sql, UnaryOperator<String> table) {
+    public Optional<String> missingRights(Handle handle, UnaryOperator<String> table) {
       return Optional.empty();
     }
   }

@@ -7,7 +7,6 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.jdbc.rows.Bulk;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.Packets;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -22,7 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.statement.SqlStatement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,14 +90,17 @@ public final class MariaDbDialect implements Dialect {
   }
 
   @Override
-  public List<Object> oneOf(Connection connection, ColumnType type, Object[] values) {
+  public <S extends SqlStatement<S>> S bindOneOf(
+      S statement, int position, String column, ColumnType type, Object[] values) {
+    statement.define("oneOf", isOneOf(column, values));
     if (values.length > MOST_PARAMETERS) {
-      return List.of();
+      return statement.setSqlParser(new VerbatimSqlParser(position));
     }
-    return IntStream.range(0, parameters(values))
-        .mapToObj(i -> values[Math.min(i, values.length - 1)])
-        .map(value -> value instanceof UUID id ? id(id) : value)
-        .toList();
+    for (int i = 0; i < parameters(values); i++) {
+      Object value = values[Math.min(i, values.length - 1)];
+      statement.bind(position + i, value instanceof UUID id ? id(id) : value);
+    }
+    return statement;
   }
 
   /** The next power of two; the last value is repeated up to there. */
@@ -105,15 +108,18 @@ public final class MariaDbDialect implements Dialect {
     return values.length <= 1 ? values.length : Integer.highestOneBit(values.length - 1) * 2;
   }
 
+  /**
+   * Uses plain JDBC. With Jdbi's {@code PreparedBatch}, the writer thread needed 18 instead of 4
+   * microseconds of processor time per appended message, with 2,048 appends in flight.
+   */
   @Override
-  public int execute(Connection connection, Bulk bulk, List<@Nullable Object[]> rows)
-      throws SQLException {
+  public int execute(Handle handle, Bulk bulk, List<@Nullable Object[]> rows) throws SQLException {
     if (bulk.equals(Bulk.RELEASE)) {
-      return executeLiterals(connection, bulk, rows);
+      return executeLiterals(handle, bulk, rows);
     }
     String sql = bulk.equals(Bulk.PUT_ROW) ? PUT_ROW : bulk.byRow();
     int changed = 0;
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+    try (PreparedStatement statement = handle.getConnection().prepareStatement(sql)) {
       for (List<@Nullable Object[]> packet : Packets.of(rows, packetBytes / 2)) {
         // Only a row that is alone can be too large.
         requireRoom(Packets.bytes(packet.getFirst()));
@@ -138,7 +144,7 @@ public final class MariaDbDialect implements Dialect {
   }
 
   @Override
-  public void requireFit(Connection connection) throws SQLException {
+  public void requireFit(Handle handle) throws SQLException {
     String remedy = "Choose a database that docs/operating/databases.md lists.";
     if (product.kind() == Product.Kind.TIDB || product.kind() == Product.Kind.OCEANBASE) {
       throw StorageException.fatal(
@@ -147,7 +153,7 @@ public final class MariaDbDialect implements Dialect {
               .formatted(product.description()),
           remedy + " Of distributed ones it has MariaDB with Galera, YugabyteDB and CockroachDB.");
     }
-    DatabaseMetaData server = connection.getMetaData();
+    DatabaseMetaData server = handle.getConnection().getMetaData();
     int version = server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion();
     if (!server.getDatabaseProductName().equals("MariaDB") || version < LEAST_VERSION) {
       throw StorageException.fatal(
@@ -158,36 +164,37 @@ public final class MariaDbDialect implements Dialect {
 
   /** A node that has left its cluster, or was started without it, has old data. */
   @Override
-  public void prepare(Connection connection) throws SQLException {
+  public void prepare(Handle handle) throws SQLException {
     if (!isGalera()) {
       return;
     }
-    Sql sql = new Sql(connection);
     boolean ready =
-        sql.first("show global status like 'wsrep_ready'", row -> row.getString(2))
+        handle
+            .select("show global status like 'wsrep_ready'")
+            .map((row, _) -> row.getString(2))
+            .findFirst()
             .filter("ON"::equals)
             .isPresent();
-    if (!ready || !Product.isGaleraNode(sql)) {
+    if (!ready || !Product.isGaleraNode(handle)) {
       throw new SQLNonTransientConnectionException(
           "the node is not part of a Galera cluster that has a majority (see wsrep_ready and"
               + " wsrep_cluster_status)",
           "08004");
     }
-    sql.execute(IN_STEP);
+    handle.execute(IN_STEP);
   }
 
   @Override
-  public void prepareWriter(Connection connection) throws SQLException {
-    connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-    packetBytes = (int) Math.min(number(connection, "max_allowed_packet"), 1 << 30);
-    Sql sql = new Sql(connection);
+  public void prepareWriter(Handle handle) throws SQLException {
+    handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+    packetBytes = (int) Math.min(number(handle, "max_allowed_packet"), 1 << 30);
     // A server that was stopped in the middle of a write must not block others for ever, and one
     // whose machine is gone must not keep the store.
-    sql.execute(
+    handle.execute(
         "set idle_transaction_timeout = 15, innodb_lock_wait_timeout = 10, lock_wait_timeout = 10,"
             + " wait_timeout = 180");
     // Long lists of ids stay index look-ups.
-    sql.execute("set in_predicate_conversion_threshold = 0");
+    handle.execute("set in_predicate_conversion_threshold = 0");
   }
 
   /** On Galera, {@code get_lock} holds on one node only, if it is not refused. */
@@ -214,15 +221,15 @@ public final class MariaDbDialect implements Dialect {
 
   /** The server forgets what it has not flushed; whether replicas have it is not promised. */
   @Override
-  public Set<Mishap> survives(Connection writer, boolean durable) throws SQLException {
+  public Set<Mishap> survives(Handle writer, boolean durable) {
     return lossy(writer).isEmpty()
         ? Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT)
         : Set.of(Mishap.SERVER_KILL);
   }
 
   /** Why a power cut can lose what the database committed, if so. */
-  private static Optional<String> lossy(Connection connection) throws SQLException {
-    long flush = number(connection, "innodb_flush_log_at_trx_commit");
+  private static Optional<String> lossy(Handle handle) {
+    long flush = number(handle, "innodb_flush_log_at_trx_commit");
     if (flush != 1 && flush != 3) {
       return Optional.of(
           "the database runs with innodb_flush_log_at_trx_commit = "
@@ -230,12 +237,12 @@ public final class MariaDbDialect implements Dialect {
               + ": a power cut can lose what it committed (set global"
               + " innodb_flush_log_at_trx_commit = 1)");
     }
-    if (number(connection, "log_bin") == 1 && number(connection, "sync_binlog") != 1) {
+    if (number(handle, "log_bin") == 1 && number(handle, "sync_binlog") != 1) {
       return Optional.of(
           "the database writes a binary log with sync_binlog other than 1: a power cut can lose"
               + " what it committed (set global sync_binlog = 1)");
     }
-    String twice = text(connection, "innodb_doublewrite");
+    String twice = text(handle, "innodb_doublewrite");
     if (tearsPages(twice)) {
       return Optional.of(
           "the database runs with innodb_doublewrite = "
@@ -247,8 +254,8 @@ public final class MariaDbDialect implements Dialect {
   }
 
   @Override
-  public Optional<String> durabilityWarning(Connection connection) throws SQLException {
-    Optional<String> lossy = lossy(connection);
+  public Optional<String> durabilityWarning(Handle handle) {
+    Optional<String> lossy = lossy(handle);
     if (lossy.isPresent()) {
       return lossy;
     }
@@ -262,10 +269,10 @@ public final class MariaDbDialect implements Dialect {
   }
 
   /** Statements that join their rows with a table, which the bulk command does not take. */
-  private static int executeLiterals(
-      Connection connection, Bulk bulk, List<@Nullable Object[]> rows) throws SQLException {
+  private static int executeLiterals(Handle handle, Bulk bulk, List<@Nullable Object[]> rows)
+      throws SQLException {
     int changed = 0;
-    try (Statement statement = connection.createStatement()) {
+    try (Statement statement = handle.getConnection().createStatement()) {
       for (int from = 0; from < rows.size(); from += ROWS_OF_LITERALS) {
         int to = Math.min(from + ROWS_OF_LITERALS, rows.size());
         String table = literals(bulk.types(), rows.subList(from, to));
@@ -352,11 +359,11 @@ public final class MariaDbDialect implements Dialect {
     return TORN_PAGES.contains(doubleWrite.toUpperCase(Locale.ROOT));
   }
 
-  private static long number(Connection connection, String variable) throws SQLException {
-    return new Sql(connection).first("select @@" + variable, row -> row.getLong(1)).orElse(0L);
+  private static long number(Handle handle, String variable) {
+    return handle.select("select @@" + variable).mapTo(long.class).one();
   }
 
-  private static String text(Connection connection, String variable) throws SQLException {
-    return new Sql(connection).first("select @@" + variable, row -> row.getString(1)).orElse("");
+  private static String text(Handle handle, String variable) {
+    return handle.select("select @@" + variable).mapTo(String.class).one();
   }
 }

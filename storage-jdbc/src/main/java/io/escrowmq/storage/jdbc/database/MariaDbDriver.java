@@ -1,11 +1,11 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Properties;
 import java.util.regex.Pattern;
+import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /** MariaDB, alone or with Galera. What others call a schema is a database here. */
@@ -53,9 +53,9 @@ record MariaDbDriver() implements Driver {
   }
 
   @Override
-  public boolean takesWrites(Connection connection) throws SQLException {
-    return new Sql(connection)
-        .list(READ_ONLY, row -> row.getString(2)).stream().allMatch(List.of("OFF", "0")::contains);
+  public boolean takesWrites(Handle handle) {
+    return handle.select(READ_ONLY).map((row, _) -> row.getString(2)).list().stream()
+        .allMatch(List.of("OFF", "0")::contains);
   }
 
   @Override
@@ -74,7 +74,7 @@ record MariaDbDriver() implements Driver {
   }
 
   @Override
-  public Dialect dialect(Connection connection, JdbcOptions options) throws SQLException {
-    return new MariaDbDialect(Product.of(connection));
+  public Dialect dialect(Handle handle, JdbcOptions options) throws SQLException {
+    return new MariaDbDialect(Product.of(handle));
   }
 }

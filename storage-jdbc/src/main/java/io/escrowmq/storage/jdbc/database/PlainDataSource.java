@@ -16,7 +16,7 @@ record PlainDataSource(Connections connections, String role) implements DataSour
 
   @Override
   public Connection getConnection() throws SQLException {
-    return connections.open(role);
+    return connections.open(role).getConnection();
   }
 
   @Override

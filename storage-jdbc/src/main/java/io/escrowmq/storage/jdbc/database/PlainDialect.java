@@ -4,7 +4,6 @@ import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.ArrayRows;
 import io.escrowmq.storage.jdbc.rows.Bulk;
 import io.escrowmq.storage.jdbc.rows.Packets;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,17 +46,16 @@ record PlainDialect(Product.Kind product) implements Dialect {
   }
 
   @Override
-  public Optional<String> narrow(Connection connection) throws SQLException {
-    return POSTGRES.narrow(connection);
+  public Optional<String> narrow(Handle handle) {
+    return POSTGRES.narrow(handle);
   }
 
   @Override
-  public int execute(Connection connection, Bulk bulk, List<@Nullable Object[]> rows)
-      throws SQLException {
+  public int execute(Handle handle, Bulk bulk, List<@Nullable Object[]> rows) {
     String sql = OWN_SQL.getOrDefault(bulk, bulk.fromArrays());
     int changed = 0;
     for (List<@Nullable Object[]> packet : Packets.of(rows, PACKET_BYTES)) {
-      changed += ArrayRows.execute(connection, sql, bulk.types(), packet);
+      changed += ArrayRows.execute(handle, sql, bulk.types(), packet);
     }
     return changed;
   }
@@ -71,12 +70,11 @@ record PlainDialect(Product.Kind product) implements Dialect {
 
   /** Serializable, because nothing but the database's order keeps a former owner from writing. */
   @Override
-  public void prepareWriter(Connection connection) throws SQLException {
-    connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-    Sql sql = new Sql(connection);
-    PostgresDialect.limitWaits(sql);
+  public void prepareWriter(Handle handle) throws SQLException {
+    handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+    PostgresDialect.limitWaits(handle);
     if (product == Product.Kind.POSTGRESQL) {
-      PostgresDialect.awaitTheDisk(sql);
+      PostgresDialect.awaitTheDisk(handle);
     }
   }
 
@@ -101,19 +99,17 @@ record PlainDialect(Product.Kind product) implements Dialect {
    * backup has written by then cannot be taken back. Each product has a kind that is never told so.
    */
   @Override
-  public void freeze(Connection connection) throws SQLException {
-    Sql sql = new Sql(connection);
+  public void freeze(Handle handle) throws SQLException {
     String kind = "isolation level serializable, read only, deferrable";
     if (product == Product.Kind.COCKROACHDB) {
       // Reading the newest group moves the moment behind all that was acknowledged.
       String now = "select cluster_logical_timestamp(), max(group_no) from mq_group";
       BigDecimal moment =
-          SerializationFailures.repeated(() -> sql.first(now, row -> row.getBigDecimal(1)))
-              .orElseThrow();
+          SerializationFailures.repeated(() -> handle.select(now).mapTo(BigDecimal.class).one());
       kind = "as of system time " + moment.toPlainString();
     }
-    connection.setAutoCommit(false);
-    sql.execute("set transaction " + kind);
+    handle.begin();
+    handle.execute("set transaction " + kind);
   }
 
   /**
@@ -121,7 +117,7 @@ record PlainDialect(Product.Kind product) implements Dialect {
    * flag {@code durable_wal_write}, and neither tells a session how many replicas there are.
    */
   @Override
-  public Set<Mishap> survives(Connection writer, boolean durable) throws SQLException {
+  public Set<Mishap> survives(Handle writer, boolean durable) {
     if (product == Product.Kind.POSTGRESQL) {
       return POSTGRES.survives(writer, true);
     }
@@ -131,9 +127,9 @@ record PlainDialect(Product.Kind product) implements Dialect {
   }
 
   @Override
-  public Optional<String> durabilityWarning(Connection connection) throws SQLException {
+  public Optional<String> durabilityWarning(Handle handle) {
     return product == Product.Kind.POSTGRESQL
-        ? POSTGRES.durabilityWarning(connection)
+        ? POSTGRES.durabilityWarning(handle)
         : Optional.empty();
   }
 }

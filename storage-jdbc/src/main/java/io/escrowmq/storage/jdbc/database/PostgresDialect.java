@@ -4,13 +4,13 @@ import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.storage.jdbc.rows.ArrayRows;
 import io.escrowmq.storage.jdbc.rows.Bulk;
 import io.escrowmq.storage.jdbc.rows.CopyRows;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,21 +28,21 @@ record PostgresDialect() implements Dialect {
 
   /** In SQL_ASCII the database keeps what it is given, without a look at it. */
   @Override
-  public Optional<String> narrow(Connection connection) throws SQLException {
-    String encoding = show(connection, "server_encoding");
+  public Optional<String> narrow(Handle handle) {
+    String encoding = show(handle, "server_encoding");
     return Set.of("UTF8", "SQL_ASCII").contains(encoding)
         ? Optional.empty()
         : Optional.of("the database has the encoding " + encoding);
   }
 
   @Override
-  public int execute(Connection connection, Bulk bulk, List<@Nullable Object[]> rows)
-      throws SQLException {
+  public int execute(Handle handle, Bulk bulk, List<@Nullable Object[]> rows) throws SQLException {
     if (bulk.target().isPresent() && rows.size() >= LEAST_COPIED_ROWS) {
       String sql = "copy " + bulk.target().get() + " from stdin (format binary)";
-      return CopyRows.execute(connection, sql, rows);
+      // COPY is an API of the driver, for which Jdbi has no statement type.
+      return CopyRows.execute(handle.getConnection(), sql, rows);
     }
-    return ArrayRows.execute(connection, bulk.fromArrays(), bulk.types(), rows);
+    return ArrayRows.execute(handle, bulk.fromArrays(), bulk.types(), rows);
   }
 
   /**
@@ -51,33 +51,32 @@ record PostgresDialect() implements Dialect {
    * joins by reading the whole of it, and with it all dead rows that an old snapshot keeps there.
    */
   @Override
-  public void prepare(Connection connection) throws SQLException {
-    new Sql(connection)
-        .execute("set enable_seqscan = off; set enable_hashjoin = off; set enable_mergejoin = off");
+  public void prepare(Handle handle) {
+    handle.execute(
+        "set enable_seqscan = off; set enable_hashjoin = off; set enable_mergejoin = off");
   }
 
   @Override
-  public void prepareWriter(Connection connection) throws SQLException {
-    connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-    Sql sql = new Sql(connection);
-    awaitTheDisk(sql);
-    limitWaits(sql);
-    sql.execute("set tcp_keepalives_idle = 5");
-    sql.execute("set tcp_keepalives_interval = 2");
-    sql.execute("set tcp_keepalives_count = 3");
+  public void prepareWriter(Handle handle) throws SQLException {
+    handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+    awaitTheDisk(handle);
+    limitWaits(handle);
+    handle.execute("set tcp_keepalives_idle = 5");
+    handle.execute("set tcp_keepalives_interval = 2");
+    handle.execute("set tcp_keepalives_count = 3");
   }
 
   /** A durable write means durable even where the database's default is not. */
-  static void awaitTheDisk(Sql sql) throws SQLException {
-    if (show(sql.connection(), "synchronous_commit").equals("off")) {
-      sql.execute("set synchronous_commit = on");
+  static void awaitTheDisk(Handle handle) {
+    if (show(handle, "synchronous_commit").equals("off")) {
+      handle.execute("set synchronous_commit = on");
     }
   }
 
   /** A server that was stopped in the middle of a write must not block others for ever. */
-  static void limitWaits(Sql sql) throws SQLException {
-    sql.execute("set idle_in_transaction_session_timeout = 15000");
-    sql.execute("set lock_timeout = 10000");
+  static void limitWaits(Handle handle) {
+    handle.execute("set idle_in_transaction_session_timeout = 15000");
+    handle.execute("set lock_timeout = 10000");
   }
 
   @Override
@@ -101,8 +100,8 @@ record PostgresDialect() implements Dialect {
   }
 
   @Override
-  public void relax(Connection connection) throws SQLException {
-    new Sql(connection).execute("set local synchronous_commit = off");
+  public void relax(Handle handle) {
+    handle.execute("set local synchronous_commit = off");
   }
 
   /**
@@ -110,9 +109,9 @@ record PostgresDialect() implements Dialect {
    * could drop partitions that were not read yet. So they are locked before it, against that alone.
    */
   @Override
-  public void freeze(Connection connection) throws SQLException {
-    Dialect.super.freeze(connection);
-    new Sql(connection).execute("lock table mq_message in access share mode");
+  public void freeze(Handle handle) throws SQLException {
+    Dialect.super.freeze(handle);
+    handle.execute("lock table mq_message in access share mode");
   }
 
   /**
@@ -120,7 +119,7 @@ record PostgresDialect() implements Dialect {
    * database names synchronous ones and the session does not ask for less.
    */
   @Override
-  public Set<Mishap> survives(Connection writer, boolean durable) throws SQLException {
+  public Set<Mishap> survives(Handle writer, boolean durable) {
     Set<Mishap> mishaps = EnumSet.of(Mishap.SERVER_KILL);
     String waitsFor = durable ? show(writer, "synchronous_commit") : "off";
     if (!waitsFor.equals("off")
@@ -136,9 +135,9 @@ record PostgresDialect() implements Dialect {
   }
 
   @Override
-  public Optional<String> durabilityWarning(Connection connection) throws SQLException {
+  public Optional<String> durabilityWarning(Handle handle) {
     for (String setting : List.of("fsync", "full_page_writes")) {
-      if (show(connection, setting).equals("off")) {
+      if (show(handle, setting).equals("off")) {
         return Optional.of(
             "the database runs with " + setting + " = off: a power cut can lose what it committed");
       }
@@ -146,7 +145,7 @@ record PostgresDialect() implements Dialect {
     return Optional.empty();
   }
 
-  private static String show(Connection connection, String setting) throws SQLException {
-    return new Sql(connection).first("show " + setting, row -> row.getString(1)).orElse("");
+  private static String show(Handle handle, String setting) {
+    return handle.select("show " + setting).mapTo(String.class).one();
   }
 }

@@ -1,11 +1,10 @@
 package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Properties;
+import org.jdbi.v3.core.Handle;
 
 /** PostgreSQL, and the distributed databases that speak its protocol. */
 record PostgresDriver() implements Driver {
@@ -37,15 +36,16 @@ record PostgresDriver() implements Driver {
    * servers away by different means, so all servers of a store must use the same.
    */
   @Override
-  public Dialect dialect(Connection connection, JdbcOptions options) throws SQLException {
-    Product.Kind kind = Product.of(connection).kind();
+  public Dialect dialect(Handle handle, JdbcOptions options) throws SQLException {
+    Product.Kind kind = Product.of(handle).kind();
     if (kind != Product.Kind.POSTGRESQL) {
       return new PlainDialect(kind);
     }
     Tables tables =
-        new Sql(connection)
-            .first(TABLES, row -> new Tables(row.getBoolean(1), row.getBoolean(2)))
-            .orElseThrow();
+        handle
+            .select(TABLES)
+            .map((row, _) -> new Tables(row.getBoolean(1), row.getBoolean(2)))
+            .one();
     if (tables.partitioned && options.plain()) {
       throw StorageException.fatal(
           "escrowmq.storage.jdbc.dialect is postgresql-plain, and the tables in this schema are"

@@ -1,9 +1,8 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
+import org.jdbi.v3.core.Handle;
 
 /**
  * What a database server says that it is. Several products answer to one URL, and what they can do
@@ -29,18 +28,18 @@ public record Product(Kind kind, String version) {
   }
 
   /** Asks the server. */
-  public static Product of(Connection connection) throws SQLException {
-    String url = connection.getMetaData().getURL();
+  public static Product of(Handle handle) throws SQLException {
+    String url = handle.getConnection().getMetaData().getURL();
     if (url.startsWith("jdbc:h2:")) {
-      return new Product(Kind.H2, "H2 " + connection.getMetaData().getDatabaseProductVersion());
+      return new Product(
+          Kind.H2, "H2 " + handle.getConnection().getMetaData().getDatabaseProductVersion());
     }
-    Sql sql = new Sql(connection);
-    String version = sql.first("select version()", row -> row.getString(1)).orElse("");
+    String version = handle.select("select version()").mapTo(String.class).one();
     if (url.startsWith("jdbc:postgresql:")) {
       return likePostgres(version);
     }
     Product product = likeMySql(version);
-    return product.kind == Kind.MARIADB && isGaleraNode(sql)
+    return product.kind == Kind.MARIADB && isGaleraNode(handle)
         ? new Product(Kind.GALERA, version)
         : product;
   }
@@ -66,8 +65,11 @@ public record Product(Kind kind, String version) {
   }
 
   /** A server that was built without Galera has no such variable. */
-  static boolean isGaleraNode(Sql sql) throws SQLException {
-    return sql.first("show global variables like 'wsrep_on'", row -> row.getString(2))
+  static boolean isGaleraNode(Handle handle) {
+    return handle
+        .select("show global variables like 'wsrep_on'")
+        .map((row, _) -> row.getString(2))
+        .findFirst()
         .filter("ON"::equals)
         .isPresent();
   }

@@ -4,11 +4,14 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.concurrent.Semaphore;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.HandleCallback;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.JdbiException;
 
 /** A pool of connections for reads. Thread-safe. */
 public final class Readers implements Reads, AutoCloseable {
@@ -17,6 +20,7 @@ public final class Readers implements Reads, AutoCloseable {
 
   private final Connections connections;
   private final HikariDataSource pool;
+  private final Jdbi jdbi;
   private final Semaphore beside;
   private volatile boolean closed;
 
@@ -41,17 +45,19 @@ public final class Readers implements Reads, AutoCloseable {
             .orElse(Connection.TRANSACTION_READ_COMMITTED);
     config.setTransactionIsolation(Integer.toString(isolation));
     this.pool = new HikariDataSource(config);
+    this.jdbi = JdbiFactory.create(pool::getConnection);
   }
 
   /** Runs a read on a connection of the pool, and again if it meets a serialization failure. */
   @Override
-  public <T> T read(Read<T> read) {
+  public <T> T read(HandleCallback<T, SQLException> read) {
     checkOpen();
-    try (Connection connection = pool.getConnection()) {
-      return SerializationFailures.repeated(() -> read.on(new Sql(connection)));
-    } catch (SQLTransientConnectionException e) {
-      return besideThePool(read, e);
-    } catch (SQLException e) {
+    try (Handle handle = jdbi.open()) {
+      return SerializationFailures.repeated(() -> read.withHandle(handle));
+    } catch (SQLException | JdbiException e) {
+      if (SqlFailure.unwrap(e) instanceof SQLTransientConnectionException noConnection) {
+        return besideThePool(read, noConnection);
+      }
       checkOpen();
       throw SqlFailure.unavailable("the database did not answer a read", e);
     }
@@ -61,15 +67,16 @@ public final class Readers implements Reads, AutoCloseable {
    * Runs a read on a connection of its own if the pool has none at all: after an outage the pool
    * waits longer and longer before it tries again, and the database may be back long since.
    */
-  private <T> T besideThePool(Read<T> read, SQLTransientConnectionException why) {
+  private <T> T besideThePool(
+      HandleCallback<T, SQLException> read, SQLTransientConnectionException why) {
     checkOpen();
     boolean isEmpty = pool.getHikariPoolMXBean().getTotalConnections() == 0;
     if (!isEmpty || !beside.tryAcquire()) {
       throw SqlFailure.unavailable("the database did not answer a read", why);
     }
-    try (Connection connection = connections.openExisting("reader")) {
-      return SerializationFailures.repeated(() -> read.on(new Sql(connection)));
-    } catch (SQLException e) {
+    try (Handle handle = connections.openExisting("reader")) {
+      return SerializationFailures.repeated(() -> read.withHandle(handle));
+    } catch (SQLException | JdbiException e) {
       checkOpen();
       throw SqlFailure.unavailable("the database did not answer a read", e);
     } finally {

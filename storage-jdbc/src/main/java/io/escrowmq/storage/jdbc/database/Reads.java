@@ -2,16 +2,11 @@ package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.SQLException;
+import org.jdbi.v3.core.HandleCallback;
 
 /** Reads of a store's tables. */
 public interface Reads {
-
-  @FunctionalInterface
-  interface Read<T> {
-    T on(Sql sql) throws SQLException;
-  }
 
   /**
    * Runs a read.
@@ -19,7 +14,7 @@ public interface Reads {
    * @throws StorageException.Closed if the store was closed
    * @throws StorageException.Unavailable if the database does not answer
    */
-  <T> T read(Read<T> read);
+  <T> T read(HandleCallback<T, SQLException> read);
 
   /** A hold id as a parameter of a query. */
   Object id(HoldId id);

@@ -2,18 +2,18 @@ package io.escrowmq.storage.jdbc.database;
 
 import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,11 +106,11 @@ public final class Schema {
   /**
    * Makes sure that the tables are the ones this engine knows.
    *
-   * @param connection without a transaction
+   * @param handle without a transaction
    * @throws StorageException.Unavailable if they are not, with what to do about it
    */
-  public void prepare(Connection connection) throws SQLException {
-    int found = foundInFitServer(connection);
+  public void prepare(Handle handle) throws SQLException {
+    int found = foundInFitServer(handle);
     if (found > VERSION) {
       throw StorageException.fatal(
           "the tables have version " + found + ", this server knows up to " + VERSION,
@@ -131,7 +131,7 @@ public final class Schema {
     if (connections.dialect().locks().isPresent()) {
       migrate(found);
     } else {
-      runScript(new Sql(connection));
+      runScript(handle);
     }
   }
 
@@ -163,26 +163,27 @@ public final class Schema {
    * transaction either: each statement may be repeated, and the last one says that all are done.
    * Two servers that make one table at the same moment can still fail, so they try again.
    */
-  private void runScript(Sql sql) throws SQLException {
+  private void runScript(Handle handle) {
     String script = part(part, connections.dialect().vendor()).replaceAll("(?m)^\\s*--.*$", "");
     for (String statement : script.strip().split(";", -1)) {
       if (!statement.isBlank()) {
-        run(sql, statement.strip());
+        run(handle, statement.strip());
       }
     }
   }
 
-  private void run(Sql sql, String statement) throws SQLException {
+  private void run(Handle handle, String statement) {
     for (int run = 1; ; run++) {
       try {
-        sql.execute(statement);
+        handle.execute(statement);
         return;
-      } catch (SQLException e) {
+      } catch (JdbiException e) {
         if (SqlFailure.of(e) == SqlFailure.LOST) {
           throw e;
         }
         if (run >= MOST_RUNS && !SerializationFailures.again(e, run)) {
-          throw notCreated(e, grantOrScript() + " The script goes on where it broke off.");
+          throw notCreated(
+              SqlFailure.unwrap(e), grantOrScript() + " The script goes on where it broke off.");
         }
       }
     }
@@ -208,19 +209,21 @@ public final class Schema {
 
   /** True if a migration failed and the database could not take it back as a whole. */
   private boolean halfApplied() {
-    try (Connection connection = connections.open("schema")) {
-      return new Sql(connection)
-          .isTrue("select count(*) > 0 from " + part.history() + " where not success");
-    } catch (SQLException e) {
+    try (Handle handle = connections.open("schema")) {
+      return handle
+          .select("select count(*) > 0 from " + part.history() + " where not success")
+          .mapTo(boolean.class)
+          .one();
+    } catch (SQLException | JdbiException e) {
       LOG.debug("whether a migration was half applied cannot be read", e);
       return false;
     }
   }
 
-  private int foundInFitServer(Connection connection) throws SQLException {
-    connections.dialect().requireFit(connection);
-    int found = found(connection);
-    Optional<String> narrow = connections.dialect().narrow(connection);
+  private int foundInFitServer(Handle handle) throws SQLException {
+    connections.dialect().requireFit(handle);
+    int found = found(handle);
+    Optional<String> narrow = connections.dialect().narrow(handle);
     if (narrow.isPresent() && found == NONE) {
       throw StorageException.fatal(
           narrow.get() + ", which has no room for every text: some messages could not be stored",
@@ -239,21 +242,21 @@ public final class Schema {
 
   /** True if there are tables, of any version. Creates no database. */
   public boolean exists() throws SQLException {
-    try (Connection connection = connections.openExisting("schema")) {
-      return found(connection) != NONE;
-    } catch (SQLException e) {
-      if (H2_NO_DATABASE.equals(e.getSQLState())) {
+    try (Handle handle = connections.openExisting("schema")) {
+      return found(handle) != NONE;
+    } catch (SQLException | JdbiException e) {
+      if (H2_NO_DATABASE.equals(SqlFailure.unwrap(e).getSQLState())) {
         return false;
       }
-      throw e;
+      throw SqlFailure.unwrap(e);
     }
   }
 
-  private int found(Connection connection) throws SQLException {
+  private int found(Handle handle) throws SQLException {
     try {
       String newest = "select max(version) from " + part.versions();
       return SerializationFailures.repeated(
-              () -> new Sql(connection).first(newest, row -> row.getInt(1)))
+              () -> handle.select(newest).mapTo(Integer.class).findOne())
           .orElse(NONE);
     } catch (SQLException e) {
       if (SqlFailure.isMissingTable(e)) {

@@ -3,6 +3,7 @@ package io.escrowmq.storage.jdbc.database;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.JdbiException;
 
 /**
  * A distributed database rolls a transaction back whenever it cannot order it among others, at any
@@ -32,9 +33,9 @@ public final class SerializationFailures {
     for (int attempt = 1; ; attempt++) {
       try {
         return work.run();
-      } catch (SQLException e) {
+      } catch (SQLException | JdbiException e) {
         if (!again(e, attempt)) {
-          throw e;
+          throw SqlFailure.unwrap(e);
         }
       }
     }
@@ -45,7 +46,7 @@ public final class SerializationFailures {
    *
    * @param attempt the one that failed, from 1
    */
-  public static boolean again(SQLException failure, int attempt) {
+  public static boolean again(Exception failure, int attempt) {
     if (!SqlFailure.isSerializationFailure(failure) || attempt >= MOST_ATTEMPTS) {
       return false;
     }

@@ -1,8 +1,7 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
-import java.sql.SQLException;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 
 /**
  * Locks on the schema of a connection, which last as long as its session and hold for everybody who
@@ -11,16 +10,16 @@ import java.sql.SQLException;
 public sealed interface SessionLocks {
 
   /** Takes the store for this connection; false if another one has it. */
-  boolean own(Connection connection) throws SQLException;
+  boolean own(Handle handle);
 
   /**
    * Ends the connection of another server that has the store, so that its locks and its unfinished
    * work go. Only for whoever was given the store by a lease.
    */
-  void evict(Connection connection) throws SQLException;
+  void evict(Handle handle);
 
   /** Takes the turn to make what servers share; false if another connection has it. */
-  boolean takeTurn(Connection connection) throws SQLException;
+  boolean takeTurn(Handle handle);
 
   /** Advisory locks. */
   record Postgres() implements SessionLocks {
@@ -34,26 +33,24 @@ public sealed interface SessionLocks {
     private static final String TRY = "select pg_try_advisory_lock(?, hashtext(current_schema()))";
 
     @Override
-    public boolean own(Connection connection) throws SQLException {
-      return new Sql(connection).isTrue(TRY, STORE);
+    public boolean own(Handle handle) {
+      return handle.select(TRY, STORE).mapTo(boolean.class).one();
     }
 
     @Override
-    public void evict(Connection connection) throws SQLException {
-      boolean _ =
-          new Sql(connection)
-              .isTrue(
-                  "select pg_terminate_backend(pid, 3000) from pg_locks where locktype = 'advisory'"
-                      + " and classid = ? and objid ="
-                      + " (hashtext(current_schema())::bigint & 4294967295)::oid"
-                      + " and objsubid = 2 and granted and pid <> pg_backend_pid() and database ="
-                      + " (select oid from pg_database where datname = current_database())",
-                  STORE);
+    public void evict(Handle handle) {
+      handle.execute(
+          "select pg_terminate_backend(pid, 3000) from pg_locks where locktype = 'advisory'"
+              + " and classid = ? and objid ="
+              + " (hashtext(current_schema())::bigint & 4294967295)::oid"
+              + " and objsubid = 2 and granted and pid <> pg_backend_pid() and database ="
+              + " (select oid from pg_database where datname = current_database())",
+          STORE);
     }
 
     @Override
-    public boolean takeTurn(Connection connection) throws SQLException {
-      return new Sql(connection).isTrue(TRY, TURN);
+    public boolean takeTurn(Handle handle) {
+      return handle.select(TRY, TURN).mapTo(boolean.class).one();
     }
   }
 
@@ -70,30 +67,29 @@ public sealed interface SessionLocks {
     private static final int NO_SUCH_SESSION = 1094;
 
     @Override
-    public boolean own(Connection connection) throws SQLException {
-      return new Sql(connection).isTrue(TRY, STORE);
+    public boolean own(Handle handle) {
+      return handle.select(TRY, STORE).mapTo(boolean.class).one();
     }
 
     @Override
-    public void evict(Connection connection) throws SQLException {
-      Sql sql = new Sql(connection);
+    public void evict(Handle handle) {
       long holder =
-          sql.first("select is_used_lock(" + NAME + ")", row -> row.getLong(1), STORE).orElse(0L);
+          handle.select("select is_used_lock(" + NAME + ")", STORE).mapTo(long.class).one();
       if (holder == 0) {
         return;
       }
       try {
-        sql.execute("kill " + holder);
-      } catch (SQLException e) {
-        if (e.getErrorCode() != NO_SUCH_SESSION) {
+        handle.execute("kill " + holder);
+      } catch (JdbiException e) {
+        if (SqlFailure.unwrap(e).getErrorCode() != NO_SUCH_SESSION) {
           throw e;
         }
       }
     }
 
     @Override
-    public boolean takeTurn(Connection connection) throws SQLException {
-      return new Sql(connection).isTrue(TRY, "escrowmq-turn-");
+    public boolean takeTurn(Handle handle) {
+      return handle.select(TRY, "escrowmq-turn-").mapTo(boolean.class).one();
     }
   }
 
@@ -101,17 +97,17 @@ public sealed interface SessionLocks {
   record Embedded() implements SessionLocks {
 
     @Override
-    public boolean own(Connection connection) {
+    public boolean own(Handle handle) {
       return true;
     }
 
     @Override
-    public void evict(Connection connection) {
+    public void evict(Handle handle) {
       // There is nobody else.
     }
 
     @Override
-    public boolean takeTurn(Connection connection) {
+    public boolean takeTurn(Handle handle) {
       return true;
     }
   }

@@ -8,6 +8,7 @@ import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Set;
+import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,9 +74,23 @@ public enum SqlFailure {
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+  /**
+   * Returns the driver's exception, which has the SQLSTATE, without Jdbi's wrappers. A failure that
+   * does not come from the driver is returned as an {@code SQLException} without an SQLSTATE.
+   */
+  public static SQLException unwrap(Throwable failure) {
+    Throwable cause = failure;
+    while (cause instanceof JdbiException) {
+      cause = cause.getCause();
+    }
+    return cause instanceof SQLException driverFailure
+        ? driverFailure
+        : new SQLException(failure.getMessage(), failure);
+  }
+
   /** Classifies by the SQLSTATE of the failure or of one behind it. */
-  public static SqlFailure of(SQLException failure) {
-    for (Throwable cause : failure) {
+  public static SqlFailure of(Exception failure) {
+    for (Throwable cause : unwrap(failure)) {
       if (cause instanceof SQLException one) {
         SqlFailure found = ofOne(one);
         if (found != REFUSED) {
@@ -87,11 +102,11 @@ public enum SqlFailure {
   }
 
   /** True if the transaction was rolled back because of another one, without a long wait. */
-  static boolean isSerializationFailure(SQLException failure) {
+  static boolean isSerializationFailure(Exception failure) {
     if (of(failure) != RETRY) {
       return false;
     }
-    for (Throwable cause : failure) {
+    for (Throwable cause : unwrap(failure)) {
       if (cause instanceof SQLException one && SERIALIZATION_STATES.contains(state(one))) {
         return true;
       }
@@ -105,8 +120,8 @@ public enum SqlFailure {
   }
 
   /** True if a row with the same key is there already. */
-  public static boolean isDuplicate(SQLException failure) {
-    String state = failure.getSQLState();
+  public static boolean isDuplicate(Exception failure) {
+    String state = unwrap(failure).getSQLState();
     return state != null && state.startsWith("23");
   }
 
@@ -148,6 +163,10 @@ public enum SqlFailure {
         || state(failure).startsWith("08");
   }
 
+  private static Throwable withoutJdbi(Throwable failure) {
+    return failure instanceof JdbiException ? unwrap(failure) : failure;
+  }
+
   private static String state(SQLException failure) {
     return failure.getSQLState() == null ? "" : failure.getSQLState();
   }
@@ -179,7 +198,8 @@ public enum SqlFailure {
   }
 
   /** What a read is told, and a write whose outcome nobody knows. */
-  public static StorageException.Unavailable unavailable(String what, Throwable cause) {
+  public static StorageException.Unavailable unavailable(String what, Throwable thrown) {
+    Throwable cause = withoutJdbi(thrown);
     String message = what + ": " + firstLine(cause);
     String remedy =
         "Check that the database is up and reachable with the configured URL; the engine reconnects"
@@ -192,7 +212,8 @@ public enum SqlFailure {
   }
 
   /** The message of a failure without its details. */
-  public static String firstLine(Throwable failure) {
+  public static String firstLine(Throwable thrown) {
+    Throwable failure = withoutJdbi(thrown);
     String message = String.valueOf(failure.getMessage());
     int end = message.indexOf('\n');
     String line = end < 0 ? message : message.substring(0, end);

@@ -2,11 +2,11 @@ package io.escrowmq.storage.jdbc.intake;
 
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.jdbc.database.Connections;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
@@ -27,7 +27,7 @@ public final class IntakeBell {
 
   private final IntakeRows rows;
   private final Connections connections;
-  private @Nullable Connection listening;
+  private @Nullable Handle listening;
   private boolean asleep;
 
   public IntakeBell(IntakeRows rows, Connections connections) {
@@ -65,14 +65,14 @@ public final class IntakeBell {
   private boolean sleep() {
     try {
       if (listening == null) {
-        Connection opened = connections.open("intake");
+        Handle opened = connections.open("intake");
         listening = opened;
-        new Sql(opened).execute("listen " + CHANNEL);
+        opened.execute("listen " + CHANNEL);
       }
       mark(true);
       asleep = true;
       return true;
-    } catch (SQLException | StorageException e) {
+    } catch (SQLException | JdbiException | StorageException e) {
       LOG.debug("no calls for now, looking instead", e);
       drop();
       return false;
@@ -102,14 +102,14 @@ public final class IntakeBell {
   }
 
   private void listen(Duration atMost) {
-    Connection connection = listening;
+    Handle handle = listening;
     try {
-      if (connection == null) {
+      if (handle == null) {
         pause(atMost);
         return;
       }
       int patienceMs = (int) Math.max(1, atMost.toMillis());
-      var _ = connection.unwrap(PGConnection.class).getNotifications(patienceMs);
+      var _ = handle.getConnection().unwrap(PGConnection.class).getNotifications(patienceMs);
     } catch (SQLException e) {
       LOG.debug("the connection for calls was lost, looking instead", e);
       drop();
@@ -122,12 +122,12 @@ public final class IntakeBell {
   }
 
   private void drop() {
-    Connection connection = listening;
+    Handle handle = listening;
     listening = null;
-    if (connection != null) {
+    if (handle != null) {
       try {
-        connection.close();
-      } catch (SQLException e) {
+        handle.close();
+      } catch (JdbiException e) {
         LOG.debug("closing a connection failed, as it does when it is broken", e);
       }
     }

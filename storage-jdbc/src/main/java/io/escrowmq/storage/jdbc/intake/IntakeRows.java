@@ -13,12 +13,12 @@ import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.JsonProperties;
 import java.nio.ByteBuffer;
-import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +82,7 @@ public final class IntakeRows {
   public String table(String suffix) {
     String known = prefix;
     if (known == null) {
-      known = readers.read(sql -> findPrefix(sql.connection()));
+      known = readers.read(this::findPrefix);
       prefix = known;
     }
     return known + "escrow_intake" + suffix;
@@ -95,10 +95,11 @@ public final class IntakeRows {
     try {
       State found =
           readers
-              .read(sql ->
-                  sql.first(
-                      "select version, source, store from " + table("_state"),
-                      row -> new State(row.getInt(1), row.getLong(2), row.getString(3))))
+              .read(handle ->
+                  handle
+                      .select("select version, source, store from " + table("_state"))
+                      .map((row, _) -> new State(row.getInt(1), row.getLong(2), row.getString(3)))
+                      .findFirst())
               .orElseThrow();
       if (found.version != VERSION) {
         throw StorageException.fatal(
@@ -107,7 +108,7 @@ public final class IntakeRows {
                 + ddl());
       }
       readers
-          .read(sql -> dialect().intake().missingRights(sql, this::table))
+          .read(handle -> dialect().intake().missingRights(handle, this::table))
           .ifPresent(missing -> {
             throw StorageException.fatal(
                 "the server's role may not use the intake: " + missing,
@@ -123,7 +124,7 @@ public final class IntakeRows {
 
   /** Says what could be better, once. */
   private void advise() {
-    List<String> found = readers.read(sql -> dialect().intake().advice(sql, this::table));
+    List<String> found = readers.read(handle -> dialect().intake().advice(handle, this::table));
     if (!found.equals(advice)) {
       advice = found;
       found.forEach(sentence -> LOG.warn("{}: {}", table(""), sentence));
@@ -139,7 +140,9 @@ public final class IntakeRows {
 
   private void claim(String store) {
     String self =
-        owner.isEmpty() ? readers.read(sql -> ownerIn(sql.connection().getSchema())) : owner;
+        owner.isEmpty()
+            ? readers.read(handle -> ownerIn(handle.getConnection().getSchema()))
+            : owner;
     if (store.equals(self)) {
       return;
     }
@@ -155,7 +158,9 @@ public final class IntakeRows {
 
   public List<IntakeRow> read(int maxRows, long maxBytes) {
     if (floor.asksForWriters(time.nanos())) {
-      readers.read(sql -> dialect().intake().writers(sql, table(""))).ifPresent(floor::writing);
+      readers
+          .read(handle -> dialect().intake().writers(handle, table("")))
+          .ifPresent(floor::writing);
     }
     String page =
         "select "
@@ -167,7 +172,11 @@ public final class IntakeRows {
             + where()
             + " order by id limit ?) sized) counted where bytes - octet_length(body) < ? order by id";
     List<IntakeRow> found =
-        readers.read(sql -> sql.list(page, IntakeRows::row, floor.number(), maxRows, maxBytes));
+        readers.read(handle ->
+            handle
+                .select(page, floor.number(), maxRows, maxBytes)
+                .map((row, _) -> row(row))
+                .list());
     floor.looked(found);
     return found;
   }
@@ -180,15 +189,17 @@ public final class IntakeRows {
   /** Removes rows in a transaction of its own. */
   public void remove(MovedRows moved) {
     Long[] ids = moved.ids().toArray(Long[]::new);
-    String delete =
-        "delete from "
-            + table("")
-            + " where enqueued_at_ms <= ? and "
-            + dialect().isOneOf("id", ids);
+    String delete = "delete from " + table("") + " where enqueued_at_ms <= ? and <oneOf>";
     int _ =
-        readers.read(sql ->
-            sql.update(
-                delete, moved.newestMs(), dialect().oneOf(sql.connection(), ColumnType.LONG, ids)));
+        readers.read(handle ->
+            dialect()
+                .bindOneOf(
+                    handle.createUpdate(delete).bind(0, moved.newestMs()),
+                    1,
+                    "id",
+                    ColumnType.LONG,
+                    ids)
+                .execute());
   }
 
   /** Puts a row aside. */
@@ -204,26 +215,17 @@ public final class IntakeRows {
             + table("")
             + " where id = ? and enqueued_at_ms = ?";
     Boolean _ =
-        readers.read(sql -> {
-          Connection connection = sql.connection();
-          connection.setAutoCommit(false);
-          try {
-            boolean both =
-                sql.update(copy, time.nowMs(), reason, row.id(), row.enqueuedAtMs()) == 1
-                    && sql.update("delete from " + table("") + " where id = ?", row.id()) == 1;
-            if (both) {
-              connection.commit();
-            } else {
-              connection.rollback();
-            }
-            return both;
-          } catch (SQLException e) {
-            connection.rollback();
-            throw e;
-          } finally {
-            connection.setAutoCommit(true);
-          }
-        });
+        readers.read(pooled ->
+            pooled.inTransaction(handle -> {
+              boolean both =
+                  handle.execute(copy, time.nowMs(), reason, row.id(), row.enqueuedAtMs()) == 1
+                      && handle.execute("delete from " + table("") + " where id = ?", row.id())
+                          == 1;
+              if (!both) {
+                handle.rollback();
+              }
+              return both;
+            }));
   }
 
   public IntakeFigures figures() {
@@ -240,29 +242,26 @@ public final class IntakeRows {
             + part
             + " order by id limit 1) o)";
     return readers
-        .read(sql ->
-            sql.first(
-                figures,
-                row -> {
+        .read(handle ->
+            handle
+                .select(figures, floor.number(), most, most, floor.number())
+                .map((row, _) -> {
                   long oldest = row.getLong(3);
                   long ageMs = row.wasNull() ? 0 : Math.max(0, time.nowMs() - oldest);
                   return new IntakeFigures(row.getLong(1), ageMs, row.getLong(2));
-                },
-                floor.number(),
-                most,
-                most,
-                floor.number()))
+                })
+                .findFirst())
         .orElse(IntakeFigures.NONE);
   }
 
   /** Executes a change in a transaction of its own; the number of rows that it changed. */
   int update(String change, Object... values) {
-    return readers.read(sql -> sql.update(change, values));
+    return readers.read(handle -> handle.execute(change, values));
   }
 
-  private String findPrefix(Connection connection) throws SQLException {
+  private String findPrefix(Handle handle) throws SQLException {
     String schema =
-        scope.schema().isEmpty() ? readers.connections().schema(connection) : scope.schema();
+        scope.schema().isEmpty() ? readers.connections().schema(handle) : scope.schema();
     return schema == null || schema.isEmpty() ? "" : readers.connections().quoted(schema) + ".";
   }
 

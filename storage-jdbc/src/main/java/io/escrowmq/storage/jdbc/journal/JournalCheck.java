@@ -3,8 +3,8 @@ package io.escrowmq.storage.jdbc.journal;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.storage.jdbc.database.JdbcUrl;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
+import io.escrowmq.storage.jdbc.database.JdbiFactory;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -12,6 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.JdbiException;
+import org.jdbi.v3.core.statement.SqlStatements;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +39,11 @@ public final class JournalCheck implements AutoCloseable {
   /** For an idle connection to prove that it still has a database. */
   private static final long VALIDATION_MS = 1_000;
 
-  private static final String INTEGRITY = "23";
   private static final String COMMITTED = "C";
   private static final String ROLLED_BACK = "R";
 
   private final HikariDataSource database;
+  private final Jdbi jdbi;
   private final String insert;
   private final String select;
 
@@ -70,6 +74,8 @@ public final class JournalCheck implements AutoCloseable {
     config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
     config.setPoolName("journal-check");
     this.database = new HikariDataSource(config);
+    this.jdbi = JdbiFactory.create(database::getConnection);
+    jdbi.getConfig(SqlStatements.class).setQueryTimeout(STATEMENT_SECONDS);
     // Without this PostgreSQL would log an error for every transaction that is committed.
     String quietly =
         url.text().startsWith("jdbc:postgresql:")
@@ -130,13 +136,14 @@ public final class JournalCheck implements AutoCloseable {
    * @throws SQLException if the database does not answer or refuses
    */
   public Optional<Verdict> settle(String key) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      return tombstone(connection, key) ? Optional.of(Verdict.ROLLED_BACK) : read(connection, key);
-    } catch (SQLException e) {
-      if (isBusy(e)) {
+    try (Handle handle = jdbi.open()) {
+      return tombstone(handle, key) ? Optional.of(Verdict.ROLLED_BACK) : read(handle, key);
+    } catch (JdbiException e) {
+      SQLException failure = SqlFailure.unwrap(e);
+      if (isBusy(failure)) {
         return Optional.empty();
       }
-      throw e;
+      throw failure;
     }
   }
 
@@ -146,13 +153,11 @@ public final class JournalCheck implements AutoCloseable {
   }
 
   /** True if the tombstone is there now because of this call. */
-  private boolean tombstone(Connection connection, String key) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(insert)) {
-      statement.setQueryTimeout(STATEMENT_SECONDS);
-      statement.setString(1, key);
-      return statement.executeUpdate() == 1;
-    } catch (SQLException e) {
-      if (String.valueOf(e.getSQLState()).startsWith(INTEGRITY)) {
+  private boolean tombstone(Handle handle, String key) {
+    try {
+      return handle.execute(insert, key) == 1;
+    } catch (JdbiException e) {
+      if (SqlFailure.isDuplicate(e)) {
         // The row exists; if something else is wrong with the insert, there will be nothing to
         // read, which decides nothing.
         return false;
@@ -161,28 +166,23 @@ public final class JournalCheck implements AutoCloseable {
     }
   }
 
-  private Optional<Verdict> read(Connection connection, String key) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(select)) {
-      statement.setQueryTimeout(STATEMENT_SECONDS);
-      statement.setString(1, key);
-      try (ResultSet row = statement.executeQuery()) {
-        if (!row.next()) {
-          return Optional.empty();
-        }
-        if (folds && !key.equals(row.getString(2))) {
-          throw new SQLException(
-              ("the journal takes the key %s for that of another transaction, %s: its key column"
-                      + " needs the collation utf8mb4_nopad_bin")
-                  .formatted(key, row.getString(2)));
-        }
-        String state = String.valueOf(row.getString(1)).strip();
-        return switch (state) {
-          case COMMITTED -> Optional.of(Verdict.COMMITTED);
-          case ROLLED_BACK -> Optional.of(Verdict.ROLLED_BACK);
-          default -> throw new SQLException("the journal row of " + key + " says " + state);
-        };
-      }
+  private Optional<Verdict> read(Handle handle, String key) {
+    return handle.select(select, key).map((row, _) -> verdict(row, key)).findFirst();
+  }
+
+  private Verdict verdict(ResultSet row, String key) throws SQLException {
+    if (folds && !key.equals(row.getString(2))) {
+      throw new SQLException(
+          ("the journal takes the key %s for that of another transaction, %s: its key column"
+                  + " needs the collation utf8mb4_nopad_bin")
+              .formatted(key, row.getString(2)));
     }
+    String state = String.valueOf(row.getString(1)).strip();
+    return switch (state) {
+      case COMMITTED -> Verdict.COMMITTED;
+      case ROLLED_BACK -> Verdict.ROLLED_BACK;
+      default -> throw new SQLException("the journal row of " + key + " says " + state);
+    };
   }
 
   /** A local transaction in flight, a deadlock, a statement that took too long. */

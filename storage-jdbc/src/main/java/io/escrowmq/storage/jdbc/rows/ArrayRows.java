@@ -1,11 +1,10 @@
 package io.escrowmq.storage.jdbc.rows;
 
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.UUID;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
 /** Rows that travel as arrays, one parameter for each column, in PostgreSQL's protocol. */
@@ -19,16 +18,13 @@ public final class ArrayRows {
    * @param sql as {@link Bulk#fromArrays}
    */
   public static int execute(
-      Connection connection, String sql, List<ColumnType> types, List<@Nullable Object[]> rows)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(withTable(sql, types))) {
-      for (int column = 0; column < types.size(); column++) {
-        ColumnType type = types.get(column);
-        statement.setArray(
-            column + 1, connection.createArrayOf(type.postgres(), column(type, rows, column)));
-      }
-      return statement.executeUpdate();
+      Handle handle, String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {
+    Update update = handle.createUpdate(withTable(sql, types));
+    for (int column = 0; column < types.size(); column++) {
+      ColumnType type = types.get(column);
+      update.bind(column, type.array(column(type, rows, column)));
     }
+    return update.execute();
   }
 
   private static String withTable(String sql, List<ColumnType> types) {

@@ -2,6 +2,8 @@ package io.escrowmq.storage.jdbc.rows;
 
 import java.sql.Types;
 import java.util.Arrays;
+import org.jdbi.v3.core.argument.Argument;
+import org.jspecify.annotations.Nullable;
 
 /** The types of columns that bulk statements write. */
 public enum ColumnType {
@@ -24,6 +26,12 @@ public enum ColumnType {
         .filter(type -> type.postgres.equals(postgres))
         .findFirst()
         .orElseThrow();
+  }
+
+  /** Returns the values as one array argument, for databases that support arrays. */
+  public Argument array(@Nullable Object[] values) {
+    return (position, statement, context) ->
+        statement.setArray(position, context.getConnection().createArrayOf(postgres, values));
   }
 
   public String postgres() {

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import org.jdbi.v3.core.mapper.RowMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ public final class Records {
   /** Reads messages of any queue from {@link #STAMPED}, for one query. */
   public static RowMapper<Message> stamped(Heads heads) {
     Records records = new Records();
-    return row -> {
+    return (row, _) -> {
       int id = row.getInt(1);
       QueueId queue =
           heads.name(id).orElseThrow(() -> new SQLException("a message of unknown queue " + id));

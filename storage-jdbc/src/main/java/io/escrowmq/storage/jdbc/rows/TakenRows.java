@@ -1,9 +1,8 @@
 package io.escrowmq.storage.jdbc.rows;
 
 import io.escrowmq.spi.storage.MovedRows;
-import java.sql.Array;
-import java.sql.Connection;
 import java.sql.SQLException;
+import org.jdbi.v3.core.Handle;
 
 /**
  * Rows of an intake table that go in the same transaction in which their messages come.
@@ -20,13 +19,12 @@ public record TakenRows(String table, MovedRows rows) {
    * @throws SQLException that the work is {@code SqlFailure.REFUSED}, if one is gone or locked: the
    *     writer waits for nobody's lock
    */
-  public void take(Connection connection) throws SQLException {
+  public void take(Handle handle) throws SQLException {
     String sql =
         ("with free as (select id from %1$s where id = any(?) and enqueued_at_ms <= ? for update"
                 + " skip locked) delete from %1$s as taken using free where taken.id = free.id")
             .formatted(table);
-    Array ids = connection.createArrayOf(ColumnType.LONG.postgres(), rows.ids().toArray());
-    int taken = new Sql(connection).update(sql, ids, rows.newestMs());
+    int taken = handle.execute(sql, ColumnType.LONG.array(rows.ids().toArray()), rows.newestMs());
     int wanted = rows.ids().size();
     if (taken != wanted) {
       throw new SQLException(

@@ -104,11 +104,13 @@ public final class Caretaker {
   private boolean mayGo(Bucket bucket, Counters counters, Retention.Old old) {
     RetentionPolicy policy = buckets.limits().policy();
     Optional<Long> newestMs =
-        readers.read(sql ->
-            sql.first(
-                "select store_ms from %s order by position desc fetch first 1 rows only"
-                    .formatted(bucket.messages()),
-                row -> row.getLong(1)));
+        readers.read(handle ->
+            handle
+                .select(
+                    "select store_ms from %s order by position desc fetch first 1 rows only"
+                        .formatted(bucket.messages()))
+                .mapTo(long.class)
+                .findFirst());
     return newestMs.isEmpty()
         || newestMs.get() < old.messagesMs()
         || (counters.visibleBytes > policy.maxBytes()
@@ -142,19 +144,18 @@ public final class Caretaker {
     }
     String who =
         readers
-            .read(sql ->
-                sql.first(
-                    WHO,
-                    row ->
+            .read(handle ->
+                handle
+                    .select(WHO, bucket.messages(), bucket.keys())
+                    .map((row, _) ->
                         "session %s of user %s (%s, %s, in a transaction since %s)"
                             .formatted(
                                 row.getString(1),
                                 row.getString(2),
                                 row.getString(3),
                                 row.getString(4),
-                                row.getString(5)),
-                    bucket.messages(),
-                    bucket.keys()))
+                                row.getString(5)))
+                    .findFirst())
             .orElse("a session that has ended meanwhile");
     LOG.warn(
         "table {} is past the retention but cannot be dropped while it is in use by {}; this is"

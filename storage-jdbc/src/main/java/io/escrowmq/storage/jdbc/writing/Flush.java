@@ -12,23 +12,22 @@ import io.escrowmq.storage.jdbc.rows.Bulk;
 import io.escrowmq.storage.jdbc.rows.IndexHash;
 import io.escrowmq.storage.jdbc.rows.MessageRow;
 import io.escrowmq.storage.jdbc.rows.PropertiesJson;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import io.escrowmq.storage.jdbc.writing.Overlay.Head;
 import io.escrowmq.storage.jdbc.writing.Overlay.IdState;
 import io.escrowmq.storage.jdbc.writing.Overlay.RowKey;
 import io.escrowmq.storage.jdbc.writing.Overlay.RowState;
 import io.escrowmq.storage.jdbc.writing.Overlay.Visible;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /** Writes what a group changed, as one set-based statement per table. */
-record Flush(Connection connection, Dialect dialect, Buckets buckets) {
+record Flush(Handle handle, Dialect dialect, Buckets buckets) {
   /** Writes everything but the row of counters. */
   void write(Overlay overlay) throws SQLException {
     writeHeads(overlay);
@@ -181,32 +180,28 @@ record Flush(Connection connection, Dialect dialect, Buckets buckets) {
   }
 
   /** Deletes what lies below a raised minimum. The index rows go with the next retention. */
-  private void trim(Overlay overlay) throws SQLException {
+  private void trim(Overlay overlay) {
     for (Head head : overlay.heads.values()) {
       if (head.isTrimmed()) {
         count(overlay.counters, head);
-        new Sql(connection)
-            .update(
-                "delete from mq_message where queue_id = ? and queue_offset < ?",
-                head.id,
-                head.min);
+        handle.execute(
+            "delete from mq_message where queue_id = ? and queue_offset < ?", head.id, head.min);
       }
     }
   }
 
-  private void count(Counters counters, Head head) throws SQLException {
-    new Sql(connection)
-        .query(
-            "select count(*), coalesce(sum(size_bytes), 0) from mq_message"
-                + " where queue_id = ? and queue_offset < ?",
-            sums -> {
-              sums.next();
-              counters.visibleMessages -= sums.getLong(1);
-              counters.visibleBytes -= sums.getLong(2);
-              return counters;
-            },
-            head.id,
-            head.min);
+  private void count(Counters counters, Head head) {
+    long[] sums =
+        handle
+            .select(
+                "select count(*), coalesce(sum(size_bytes), 0) from mq_message"
+                    + " where queue_id = ? and queue_offset < ?",
+                head.id,
+                head.min)
+            .map((row, _) -> new long[] {row.getLong(1), row.getLong(2)})
+            .one();
+    counters.visibleMessages -= sums[0];
+    counters.visibleBytes -= sums[1];
   }
 
   /** Executes a statement that must change exactly the rows it was given. */
@@ -219,7 +214,7 @@ record Flush(Connection connection, Dialect dialect, Buckets buckets) {
   }
 
   private int dialectExecute(Bulk bulk, List<@Nullable Object[]> rows) throws SQLException {
-    return rows.isEmpty() ? 0 : dialect.execute(connection, bulk, rows);
+    return rows.isEmpty() ? 0 : dialect.execute(handle, bulk, rows);
   }
 
   private static @Nullable Object[] values(@Nullable Object... values) {

@@ -2,10 +2,10 @@ package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreTakenOver;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.List;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 
 /**
  * The table {@code mq_group}: one row for each committed group, with what was given out last. The
@@ -18,7 +18,7 @@ import java.util.List;
  * @param guarded whether each row looks for later ones. A former owner that kept its connection
  *     needs that: after a long pause, the row of its next number has been deleted again
  */
-record GroupLog(Sql sql, boolean guarded) {
+record GroupLog(Handle handle, boolean guarded) {
 
   /** The epoch of the first row, and of one by which an owner says that it leaves. */
   static final long NOBODY = 0;
@@ -36,11 +36,14 @@ record GroupLog(Sql sql, boolean guarded) {
   private static final String INSERT =
       "insert into mq_group (group_no, epoch, last_position, last_version, last_queue_id, store_ms,"
           + " visible_messages, visible_bytes, holds) ";
-  private static final String WRITE = INSERT + "values (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+  private static final String COUNTERS =
+      ":epoch, :position, :version, :queueId, :storeMs, :messages, :bytes, :holds";
+  private static final String WRITE = INSERT + "values (:groupNo, " + COUNTERS + ")";
   private static final String WRITE_IF_NEXT =
       INSERT
-          + "select next_no, ?, ?, ?, ?, ?, ?, ?, ? from (select max(group_no) + 1 as next_no from"
-          + " mq_group) g where next_no = ?";
+          + "select next_no, "
+          + COUNTERS
+          + " from (select max(group_no) + 1 as next_no from mq_group) g where next_no = :groupNo";
 
   /** Between two bounds, so that what was deleted before is not looked at again. */
   private static final String TRIM = "delete from mq_group where group_no > ? and group_no <= ?";
@@ -59,7 +62,10 @@ record GroupLog(Sql sql, boolean guarded) {
   }
 
   Newest newest() throws SQLException {
-    return sql.first(READ, GroupLog::read)
+    return handle
+        .select(READ)
+        .map((row, _) -> read(row))
+        .findFirst()
         .orElseThrow(() -> new SQLException("table mq_group has lost its rows"));
   }
 
@@ -82,28 +88,27 @@ record GroupLog(Sql sql, boolean guarded) {
       throw new StoreTakenOver("group " + counters.lastGroup + " is not of epoch " + epoch);
     }
     if (counters.lastGroup % STEP == 0) {
-      sql.update(TRIM, counters.lastGroup - KEPT - STEP, counters.lastGroup - KEPT);
+      handle.execute(TRIM, counters.lastGroup - KEPT - STEP, counters.lastGroup - KEPT);
     }
   }
 
-  private boolean insert(long epoch, Counters counters) throws SQLException {
-    List<Object> values =
-        List.of(
-            epoch,
-            counters.lastPosition,
-            counters.lastVersion,
-            counters.lastQueueId,
-            counters.storeMs,
-            counters.visibleMessages,
-            counters.visibleBytes,
-            counters.holds);
+  private boolean insert(long epoch, Counters counters) {
     try {
       int added =
-          guarded
-              ? sql.update(WRITE_IF_NEXT, values, counters.lastGroup)
-              : sql.update(WRITE, counters.lastGroup, values);
+          handle
+              .createUpdate(guarded ? WRITE_IF_NEXT : WRITE)
+              .bind("groupNo", counters.lastGroup)
+              .bind("epoch", epoch)
+              .bind("position", counters.lastPosition)
+              .bind("version", counters.lastVersion)
+              .bind("queueId", counters.lastQueueId)
+              .bind("storeMs", counters.storeMs)
+              .bind("messages", counters.visibleMessages)
+              .bind("bytes", counters.visibleBytes)
+              .bind("holds", counters.holds)
+              .execute();
       return added == 1;
-    } catch (SQLException e) {
+    } catch (JdbiException e) {
       if (SqlFailure.isDuplicate(e)) {
         return false;
       }

@@ -9,14 +9,11 @@ import io.escrowmq.storage.jdbc.database.Dialect;
 import io.escrowmq.storage.jdbc.database.Ids;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.Heads;
-import io.escrowmq.storage.jdbc.rows.RowMapper;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import io.escrowmq.storage.jdbc.writing.Overlay.IdState;
 import io.escrowmq.storage.jdbc.writing.Overlay.RowKey;
 import io.escrowmq.storage.jdbc.writing.Overlay.RowState;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,21 +21,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.mapper.RowMapper;
 
 /** Reads what the batches of a group will ask about: holds, decisions, required rows, leases. */
-record LookUps(Sql sql, Dialect dialect, Heads heads) {
+record LookUps(Handle handle, Dialect dialect, Heads heads) {
 
   private static final String HOLDS =
       "select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id, size_bytes, properties"
-          + " from mq_hold where ";
+          + " from mq_hold where <oneOf>";
   private static final String DECISIONS =
-      "select hold_id, state, queue_offset, position, decided_ms from mq_decision" + " where ";
+      "select hold_id, state, queue_offset, position, decided_ms from mq_decision where <oneOf>";
   private static final String ROWS =
       "select row_key, version, case when table_name = '"
           + TableOwnership.TABLE
-          + "' then row_value end as lease from mq_row where table_name = ? and ";
+          + "' then row_value end as lease from mq_row where table_name = ? and <oneOf>";
 
-  void fill(Overlay overlay, List<Job.Write> group) throws SQLException {
+  void fill(Overlay overlay, List<Job.Write> group) {
     Set<HoldId> ids = new LinkedHashSet<>();
     Map<String, Set<Bytes>> rows = new LinkedHashMap<>();
     for (Job.Write job : group) {
@@ -77,30 +76,21 @@ record LookUps(Sql sql, Dialect dialect, Heads heads) {
     }
   }
 
-  private void readIds(Overlay overlay, Set<HoldId> ids) throws SQLException {
+  private void readIds(Overlay overlay, Set<HoldId> ids) {
     UUID[] uuids = ids.stream().map(Ids::uuid).toArray(UUID[]::new);
-    String among = dialect.isOneOf("hold_id", uuids);
-    List<Object> values = dialect.oneOf(sql.connection(), ColumnType.UUID, uuids);
-    Map<HoldId, HeldRow> held = byId(HOLDS + among, values, this::held);
-    Map<HoldId, HoldStatus> decided = byId(DECISIONS + among, values, Decisions::read);
+    Map<HoldId, HeldRow> held = byId(HOLDS, uuids, (row, _) -> held(row));
+    Map<HoldId, HoldStatus> decided = byId(DECISIONS, uuids, (row, _) -> Decisions.read(row));
     for (HoldId id : ids) {
       HoldStatus decision = decided.getOrDefault(id, HoldStatus.UNKNOWN);
       overlay.ids.put(id, new IdState(held.get(id), decision));
     }
   }
 
-  private <T> Map<HoldId, T> byId(String select, List<Object> values, RowMapper<T> mapper)
-      throws SQLException {
-    return sql.query(
-        select,
-        row -> {
-          Map<HoldId, T> found = new HashMap<>();
-          while (row.next()) {
-            found.put(Ids.read(row, "hold_id"), mapper.map(row));
-          }
-          return found;
-        },
-        values);
+  private <T> Map<HoldId, T> byId(String select, UUID[] ids, RowMapper<T> mapper) {
+    return dialect
+        .bindOneOf(handle.select(select), 0, "hold_id", ColumnType.UUID, ids)
+        .map((row, context) -> Map.entry(Ids.read(row, "hold_id"), mapper.map(row, context)))
+        .collectToMap(Map.Entry::getKey, Map.Entry::getValue);
   }
 
   private HeldRow held(ResultSet row) throws SQLException {
@@ -108,24 +98,21 @@ record LookUps(Sql sql, Dialect dialect, Heads heads) {
         HeldRow.entry(row, heads), row.getInt("size_bytes"), row.getString("properties"), null);
   }
 
-  private void readRows(Overlay overlay, String table, Set<Bytes> keys) throws SQLException {
+  private void readRows(Overlay overlay, String table, Set<Bytes> keys) {
     for (Bytes key : keys) {
       overlay.rows.put(new RowKey(table, key), new RowState(Mutation.Require.ABSENT, null));
     }
     byte[][] values = keys.stream().map(Bytes::toArray).toArray(byte[][]::new);
-    String among = dialect.isOneOf("row_key", values);
-    sql.query(
-        ROWS + among,
-        row -> {
-          while (row.next()) {
-            byte[] lease = row.getBytes("lease");
-            overlay.rows.put(
-                new RowKey(table, Bytes.wrap(row.getBytes("row_key"))),
-                new RowState(row.getLong("version"), lease == null ? null : Bytes.wrap(lease)));
-          }
-          return overlay;
-        },
-        table,
-        dialect.oneOf(sql.connection(), ColumnType.BYTES, values));
+    dialect
+        .bindOneOf(handle.select(ROWS, table), 1, "row_key", ColumnType.BYTES, values)
+        .reduceResultSet(
+            overlay.rows,
+            (rows, row, _) -> {
+              byte[] lease = row.getBytes("lease");
+              rows.put(
+                  new RowKey(table, Bytes.wrap(row.getBytes("row_key"))),
+                  new RowState(row.getLong("version"), lease == null ? null : Bytes.wrap(lease)));
+              return rows;
+            });
   }
 }

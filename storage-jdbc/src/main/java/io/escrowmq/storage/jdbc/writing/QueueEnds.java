@@ -4,14 +4,13 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.storage.jdbc.buckets.Bucket;
 import io.escrowmq.storage.jdbc.buckets.BucketTables;
 import io.escrowmq.storage.jdbc.database.Dialect;
+import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.QueueHead;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jdbi.v3.core.Handle;
 
 /** The heads of all queues as the database has them, for a server that takes the store over. */
 public final class QueueEnds {
@@ -26,27 +25,25 @@ public final class QueueEnds {
   private static final String QUEUES =
       "select queue_id, topic, queue_no, min_offset, next_if_empty as next_offset from mq_queue";
 
-  private final Sql sql;
+  private final Handle handle;
   private final Map<Integer, QueueId> names = new HashMap<>();
   private final Map<Integer, QueueHead> heads = new HashMap<>();
 
-  private QueueEnds(Connection connection) {
-    this.sql = new Sql(connection);
+  private QueueEnds(Handle handle) {
+    this.handle = handle;
   }
 
   /** Reads what a snapshot has of buckets and queues, for whoever reads on from there. */
-  public static void publish(Connection connection, Dialect dialect, OwnerCache snapshot)
-      throws SQLException {
+  public static void publish(Handle handle, Dialect dialect, OwnerCache snapshot) {
     List<Bucket> buckets =
-        dialect.partitions() ? new BucketTables(new Sql(connection)).read() : List.<Bucket>of();
+        dialect.partitions() ? new BucketTables(handle).read() : List.<Bucket>of();
     snapshot.buckets().publish(buckets, true);
-    snapshot.heads().publish(read(connection, buckets));
+    snapshot.heads().publish(read(handle, buckets));
   }
 
   /** Reads them all; a queue without messages keeps its next offset in its own row. */
-  static Map<QueueId, QueueHead> read(Connection connection, List<Bucket> buckets)
-      throws SQLException {
-    QueueEnds ends = new QueueEnds(connection);
+  static Map<QueueId, QueueHead> read(Handle handle, List<Bucket> buckets) {
+    QueueEnds ends = new QueueEnds(handle);
     if (buckets.isEmpty()) {
       ends.queues(ALL);
     } else {
@@ -58,21 +55,22 @@ public final class QueueEnds {
     return found;
   }
 
-  private void queues(String select) throws SQLException {
-    sql.query(
-        select,
-        row -> {
-          while (row.next()) {
-            int id = row.getInt("queue_id");
-            names.put(id, new QueueId(row.getString("topic"), row.getInt("queue_no")));
-            heads.put(id, new QueueHead(id, row.getLong("min_offset"), row.getLong("next_offset")));
-          }
-          return heads;
-        });
+  private void queues(String select) {
+    handle
+        .select(select)
+        .reduceResultSet(
+            heads,
+            (found, row, _) -> {
+              int id = row.getInt("queue_id");
+              names.put(id, new QueueId(row.getString("topic"), row.getInt("queue_no")));
+              found.put(
+                  id, new QueueHead(id, row.getLong("min_offset"), row.getLong("next_offset")));
+              return found;
+            });
   }
 
   /** The newest bucket that has messages of a queue has its newest: most are found at once. */
-  private void lookIn(List<Bucket> buckets) throws SQLException {
+  private void lookIn(List<Bucket> buckets) {
     List<Integer> wanted = List.copyOf(heads.keySet());
     for (Bucket bucket : buckets.reversed()) {
       if (wanted.isEmpty()) {
@@ -82,27 +80,25 @@ public final class QueueEnds {
     }
   }
 
-  private List<Integer> lookIn(Bucket bucket, List<Integer> wanted) throws SQLException {
+  private List<Integer> lookIn(Bucket bucket, List<Integer> wanted) {
     // One step in an index for each queue.
     String select =
         ("select q.queue_id, (select max(m.queue_offset) + 1 from %s m where m.queue_id ="
                 + " q.queue_id) from unnest(?) as q(queue_id)")
             .formatted(bucket.messages());
-    return sql.query(
-        select,
-        row -> {
-          List<Integer> missing = new ArrayList<>();
-          while (row.next()) {
-            int id = row.getInt(1);
-            long next = row.getLong(2);
-            if (row.wasNull()) {
-              missing.add(id);
-            } else {
-              heads.computeIfPresent(id, (key, head) -> new QueueHead(key, head.min(), next));
-            }
-          }
-          return missing;
-        },
-        sql.connection().createArrayOf("int4", wanted.toArray()));
+    return handle
+        .select(select, ColumnType.INT.array(wanted.toArray()))
+        .reduceResultSet(
+            new ArrayList<>(),
+            (missing, row, _) -> {
+              int id = row.getInt(1);
+              long next = row.getLong(2);
+              if (row.wasNull()) {
+                missing.add(id);
+              } else {
+                heads.computeIfPresent(id, (key, head) -> new QueueHead(key, head.min(), next));
+              }
+              return missing;
+            });
   }
 }

@@ -13,7 +13,7 @@ import io.escrowmq.storage.jdbc.database.StoreTakenOver;
 import io.escrowmq.storage.jdbc.rows.Bulk;
 import io.escrowmq.storage.jdbc.rows.Heads;
 import io.escrowmq.storage.jdbc.rows.QueueHead;
-import io.escrowmq.storage.jdbc.rows.Sql;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +21,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
+import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,13 +109,13 @@ public final class Retention {
     Map<QueueId, QueueHead> raised = raise(session, summary.next());
     session.write(counters);
     try {
-      new BucketTables(new Sql(session.connection())).drop(bucket);
-    } catch (SQLException e) {
+      new BucketTables(session.handle()).drop(bucket);
+    } catch (JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.LOST) {
         throw e;
       }
       session.rollback();
-      return new Drop.Refused(e);
+      return new Drop.Refused(SqlFailure.unwrap(e));
     }
     session.commit(counters);
     buckets.publish(all.subList(1, all.size()), true);
@@ -132,8 +135,9 @@ public final class Retention {
       session.rollback();
       return false;
     }
-    new Sql(session.connection())
-        .update("delete from mq_message where position > ? and position <= ?", messagesGone, cut);
+    session
+        .handle()
+        .execute("delete from mq_message where position > ? and position <= ?", messagesGone, cut);
     Map<QueueId, QueueHead> raised = raise(session, minimums);
     session.write(counters);
     session.commit(counters);
@@ -145,17 +149,19 @@ public final class Retention {
 
   /** What refers to nothing any more; always the last step. */
   public boolean leftovers(WriterSession session, Old old) throws SQLException {
-    Sql sql = new Sql(session.connection());
+    Handle handle = session.handle();
     // The position of the oldest message; the one after the newest if there is none.
     long oldest =
-        sql.first(
+        handle
+            .select(
                 "select coalesce(min(position), ?) from mq_message where position > ?",
-                row -> row.getLong(1),
                 session.counters().lastPosition + 1,
                 messagesGone)
-            .orElseThrow();
-    sql.update("delete from mq_message_key where position >= ? and position < ?", keysGone, oldest);
-    sql.update(
+            .mapTo(long.class)
+            .one();
+    handle.execute(
+        "delete from mq_message_key where position >= ? and position < ?", keysGone, oldest);
+    handle.execute(
         "delete from mq_decision where decided_ms >= ? and decided_ms < ?",
         decisionsGoneMs,
         old.decisionsMs());
@@ -168,30 +174,29 @@ public final class Retention {
   }
 
   private long oldest(
-      WriterSession session, Old old, Counters counters, Map<Integer, Long> minimums)
-      throws SQLException {
+      WriterSession session, Old old, Counters counters, Map<Integer, Long> minimums) {
     // Messages of a bucket that goes whole are left to that, unless they are long overdue.
     boolean whole =
         buckets.changeable() && buckets.oldestSealed(session.counters().lastPosition).isPresent();
     long oldMs = whole ? old.overdueMs() : old.messagesMs();
     long mostBytes = whole ? buckets.limits().overdueBytes() : policy.maxBytes();
-    return new Sql(session.connection())
-        .query(
-            "select queue_id, queue_offset, position, store_ms, size_bytes from mq_message"
-                + " where position > ? order by position fetch first ? rows only",
-            row -> {
-              long cut = -1;
-              while (row.next()
-                  && (row.getLong("store_ms") < oldMs || counters.visibleBytes > mostBytes)) {
-                cut = row.getLong("position");
-                counters.visibleMessages--;
-                counters.visibleBytes -= row.getInt("size_bytes");
-                minimums.put(row.getInt("queue_id"), row.getLong("queue_offset") + 1);
-              }
-              return cut;
-            },
-            messagesGone,
-            PAGE);
+    String select =
+        "select queue_id, queue_offset, position, store_ms, size_bytes from mq_message"
+            + " where position > ? order by position fetch first ? rows only";
+    try (Query query = session.handle().select(select, messagesGone, PAGE)) {
+      return query.scanResultSet((result, _) -> {
+        ResultSet row = result.get();
+        long cut = -1;
+        while (row.next()
+            && (row.getLong("store_ms") < oldMs || counters.visibleBytes > mostBytes)) {
+          cut = row.getLong("position");
+          counters.visibleMessages--;
+          counters.visibleBytes -= row.getInt("size_bytes");
+          minimums.put(row.getInt("queue_id"), row.getLong("queue_offset") + 1);
+        }
+        return cut;
+      });
+    }
   }
 
   private Map<QueueId, QueueHead> raise(WriterSession session, Map<Integer, Long> minimums)
@@ -208,7 +213,7 @@ public final class Retention {
       }
     }
     if (!rows.isEmpty()
-        && session.dialect().execute(session.connection(), Bulk.TRIM_QUEUE, rows) != rows.size()) {
+        && session.dialect().execute(session.handle(), Bulk.TRIM_QUEUE, rows) != rows.size()) {
       throw new StoreTakenOver("the retention found other heads than its own");
     }
     return raised;

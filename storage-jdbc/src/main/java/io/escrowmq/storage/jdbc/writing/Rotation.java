@@ -6,14 +6,14 @@ import io.escrowmq.storage.jdbc.buckets.BucketTables;
 import io.escrowmq.storage.jdbc.buckets.Buckets;
 import io.escrowmq.storage.jdbc.database.Dialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import io.escrowmq.storage.jdbc.writing.Overlay.IdState;
 import io.escrowmq.storage.jdbc.writing.Overlay.Visible;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,43 +43,42 @@ final class Rotation {
   private @Nullable Long retryAtNs;
   private boolean complained;
 
-  private Rotation(Buckets buckets, Connection connection, boolean allowed) {
+  private Rotation(Buckets buckets, Handle handle, boolean allowed) {
     this.buckets = buckets;
-    this.tables = new BucketTables(new Sql(connection));
+    this.tables = new BucketTables(handle);
     this.limits = buckets.limits();
     this.allowed = allowed;
   }
 
   /** Finds out what buckets there are, and tells everybody. */
-  static Rotation begin(Connection connection, Dialect dialect, Buckets buckets, long lastPosition)
-      throws SQLException {
-    BucketTables tables = new BucketTables(new Sql(connection));
+  static Rotation begin(Handle handle, Dialect dialect, Buckets buckets, long lastPosition) {
+    BucketTables tables = new BucketTables(handle);
     boolean allowed = dialect.partitions() && tables.mayChange();
     buckets.publish(dialect.partitions() ? tables.read() : List.of(), allowed);
     // Whoever had the store meanwhile may have deleted something.
     buckets.deleted();
-    Rotation rotation = new Rotation(buckets, connection, allowed);
+    Rotation rotation = new Rotation(buckets, handle, allowed);
     Optional<Bucket> active = buckets.of(lastPosition + 1);
     if (active.isPresent()) {
-      rotation.look(connection, active.get());
+      rotation.look(handle, active.get());
     }
     return rotation;
   }
 
-  private void look(Connection connection, Bucket bucket) throws SQLException {
+  private void look(Handle handle, Bucket bucket) {
     active = bucket;
     activeBytes = tables.bytes(bucket);
-    oldestMs = storeMs(connection, bucket, "asc");
-    newestMs = storeMs(connection, bucket, "desc");
+    oldestMs = storeMs(handle, bucket, "asc");
+    newestMs = storeMs(handle, bucket, "desc");
   }
 
-  private static long storeMs(Connection connection, Bucket bucket, String order)
-      throws SQLException {
-    return new Sql(connection)
-        .first(
+  private static long storeMs(Handle handle, Bucket bucket, String order) {
+    return handle
+        .select(
             "select store_ms from %s order by position %s fetch first 1 rows only"
-                .formatted(bucket.messages(), order),
-            row -> row.getLong(1))
+                .formatted(bucket.messages(), order))
+        .mapTo(long.class)
+        .findFirst()
         .orElse(-1L);
   }
 
@@ -133,7 +132,7 @@ final class Rotation {
       session.write(counters);
       tables.create(next);
       session.commit(counters);
-    } catch (SQLException e) {
+    } catch (SQLException | JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.LOST) {
         throw e;
       }

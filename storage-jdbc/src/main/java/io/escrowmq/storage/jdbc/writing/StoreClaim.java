@@ -5,11 +5,11 @@ import io.escrowmq.storage.jdbc.database.SerializationFailures;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.StoreTakenOver;
 import io.escrowmq.storage.jdbc.writing.GroupLog.Newest;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Handle;
 
 /**
  * Whether this server may have the store, for all sessions of its writer. A lease says so, or a
@@ -48,11 +48,11 @@ public final class StoreClaim {
    *
    * @throws StoreTakenOver if another server has the store
    */
-  void begin(Connection connection, GroupLog groups) throws SQLException {
-    connections.requireLease(connection);
+  void begin(Handle handle, GroupLog groups) throws SQLException {
+    connections.requireLease(handle);
     Optional<SessionLocks> locks = connections.dialect().locks();
     if (locks.isPresent()) {
-      lock(connection, locks.get());
+      lock(handle, locks.get());
     } else if (connections.shard().isEmpty() && ownEpoch == GroupLog.NOBODY) {
       watch(groups);
     }
@@ -64,8 +64,8 @@ public final class StoreClaim {
    *
    * @throws StoreTakenOver if it may not
    */
-  void follow(Connection connection, Newest newest) throws SQLException {
-    connections.requireLease(connection);
+  void follow(Handle handle, Newest newest) throws SQLException {
+    connections.requireLease(handle);
     if (connections.shard().isPresent() || connections.dialect().locks().isPresent()) {
       return;
     }
@@ -89,14 +89,14 @@ public final class StoreClaim {
     ownEpoch = triedEpoch;
   }
 
-  private void lock(Connection connection, SessionLocks locks) throws SQLException {
-    if (locks.own(connection)) {
+  private void lock(Handle handle, SessionLocks locks) throws SQLException {
+    if (locks.own(handle)) {
       return;
     }
     // Under a lease, whoever still holds the lock has lost the shard: stopped, hung or cut off.
     if (connections.shard().isPresent()) {
-      locks.evict(connection);
-      if (locks.own(connection)) {
+      locks.evict(handle);
+      if (locks.own(handle)) {
         return;
       }
     }

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,7 +88,7 @@ public final class Writer implements Runnable {
     if (last != null) {
       try {
         last.leave();
-      } catch (SQLException e) {
+      } catch (SQLException | JdbiException e) {
         LOG.info(
             "the next server will wait a few seconds for the store: {}", SqlFailure.firstLine(e));
       }
@@ -128,7 +129,7 @@ public final class Writer implements Runnable {
     if (open != null) {
       try {
         open.ask();
-      } catch (SQLException e) {
+      } catch (SQLException | JdbiException e) {
         if (condition.isDown()) {
           lose(e);
         } else {
@@ -155,17 +156,17 @@ public final class Writer implements Runnable {
     try {
       open.makeRoom(time.nanos());
       prepared = open.prepare(group, time.nowMs(), cache.decisions());
-    } catch (SQLException e) {
-      recover(group, e, attempt);
+    } catch (SQLException | JdbiException e) {
+      recover(group, SqlFailure.unwrap(e), attempt);
       return;
     }
     try {
       open.commit(prepared);
-    } catch (SQLException e) {
+    } catch (SQLException | JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.RETRY) {
-        recover(group, e, attempt);
+        recover(group, SqlFailure.unwrap(e), attempt);
       } else {
-        findOut(prepared, open, e, attempt);
+        findOut(prepared, open, SqlFailure.unwrap(e), attempt);
       }
       return;
     }
@@ -277,7 +278,7 @@ public final class Writer implements Runnable {
       boolean more = open.repeated(chore.work());
       condition.written(open.counters());
       chore.done().complete(more);
-    } catch (SQLException e) {
+    } catch (SQLException | JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.LOST) {
         lose(e);
       } else {
@@ -298,7 +299,7 @@ public final class Writer implements Runnable {
       condition.up(opened.durability());
       receipts.tell(opened.grown());
       return true;
-    } catch (SQLException e) {
+    } catch (SQLException | JdbiException e) {
       condition.down(e);
       return false;
     }
@@ -334,7 +335,7 @@ public final class Writer implements Runnable {
   private static void close(WriterSession session) {
     try {
       session.close();
-    } catch (SQLException e) {
+    } catch (JdbiException e) {
       LOG.debug("closing a connection failed, as it does when it is broken", e);
     }
   }

@@ -9,14 +9,14 @@ import io.escrowmq.storage.jdbc.database.SerializationFailures;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.Heads;
 import io.escrowmq.storage.jdbc.rows.QueueHead;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 
 /**
  * The writer's connection, and the ownership of the store that comes with it. Each session has an
@@ -25,7 +25,7 @@ import java.util.Map;
  */
 public final class WriterSession {
 
-  private final Connection connection;
+  private final Handle handle;
   private final Dialect dialect;
   private final Heads heads;
   private final Buckets buckets;
@@ -34,17 +34,17 @@ public final class WriterSession {
   private Counters counters;
 
   private WriterSession(
-      Connection connection,
+      Handle handle,
       Dialect dialect,
       Heads heads,
       Buckets buckets,
       Found found,
       Counters counters) {
-    this.connection = connection;
+    this.handle = handle;
     this.dialect = dialect;
     this.heads = heads;
     this.buckets = buckets;
-    this.groups = groupLog(connection, dialect);
+    this.groups = groupLog(handle, dialect);
     this.found = found;
     this.counters = counters;
   }
@@ -89,36 +89,39 @@ public final class WriterSession {
 
   private static WriterSession open(StoreClaim claim, Heads heads, Buckets buckets)
       throws SQLException {
-    Connection connection = claim.connections().open("writer");
+    Handle handle = claim.connections().open("writer");
     try {
       Dialect dialect = claim.connections().dialect();
-      GroupLog groups = groupLog(connection, dialect);
-      claim.begin(connection, groups);
-      dialect.prepareWriter(connection);
-      CommitDurability durability = CommitDurability.of(dialect, connection);
-      connection.setAutoCommit(false);
+      GroupLog groups = groupLog(handle, dialect);
+      claim.begin(handle, groups);
+      dialect.prepareWriter(handle);
+      CommitDurability durability = CommitDurability.of(dialect, handle);
+      // Auto-commit stays off, and transactions end on the connection. Handle.begin() and commit()
+      // would switch auto-commit twice per group, which costs two round trips on MariaDB. Without
+      // begin(), Handle.commit() and rollback() do nothing.
+      handle.getConnection().setAutoCommit(false);
       GroupLog.Newest newest = groups.newest();
-      claim.follow(connection, newest);
+      claim.follow(handle, newest);
       Counters counters = newest.counters().copy();
       counters.lastGroup++;
       // From here on nobody else can commit a group that this session does not know of.
       groups.add(newest.nextEpoch(), counters);
-      Rotation rotation = Rotation.begin(connection, dialect, buckets, counters.lastPosition);
-      Map<QueueId, QueueHead> ends = QueueEnds.read(connection, buckets.all());
+      Rotation rotation = Rotation.begin(handle, dialect, buckets, counters.lastPosition);
+      Map<QueueId, QueueHead> ends = QueueEnds.read(handle, buckets.all());
       claim.tries(newest.nextEpoch());
-      connection.commit();
-      dialect.harden(connection, true);
+      handle.getConnection().commit();
+      dialect.harden(handle, true);
       claim.succeeded();
       Found found = new Found(newest, publish(ends, heads), rotation, durability);
-      return new WriterSession(connection, dialect, heads, buckets, found, counters);
+      return new WriterSession(handle, dialect, heads, buckets, found, counters);
     } catch (SQLException | RuntimeException e) {
-      connection.close();
+      handle.close();
       throw e;
     }
   }
 
-  private static GroupLog groupLog(Connection connection, Dialect dialect) {
-    return new GroupLog(new Sql(connection), dialect.locks().isEmpty());
+  private static GroupLog groupLog(Handle handle, Dialect dialect) {
+    return new GroupLog(handle, dialect.locks().isEmpty());
   }
 
   /** The last group before this session, and who wrote it. */
@@ -145,8 +148,8 @@ public final class WriterSession {
     return counters;
   }
 
-  public Connection connection() {
-    return connection;
+  public Handle handle() {
+    return handle;
   }
 
   public Dialect dialect() {
@@ -164,10 +167,10 @@ public final class WriterSession {
     Overlay overlay = new Overlay(counters.copy(), heads);
     boolean durable = group.stream().anyMatch(job -> job.batch().durable());
     if (!durable) {
-      dialect.relax(connection);
+      dialect.relax(handle);
     }
     found.rotation.turn(overlay.counters);
-    new LookUps(new Sql(connection), dialect, heads).fill(overlay, group);
+    new LookUps(handle, dialect, heads).fill(overlay, group);
     GroupWork work = new GroupWork(overlay, clockMs, decisions);
     List<Answer> answers = new ArrayList<>(group.size());
     boolean changes = false;
@@ -176,7 +179,7 @@ public final class WriterSession {
         WriteReceipt receipt = work.apply(job.batch());
         changes |= receipt.applied();
         if (receipt.applied() && job.batch().taken().isPresent()) {
-          job.batch().taken().get().take(connection);
+          job.batch().taken().get().take(handle);
         }
         answers.add(new Answer.Receipt(receipt));
       } catch (io.escrowmq.spi.storage.StorageException.Fenced fenced) {
@@ -184,7 +187,7 @@ public final class WriterSession {
       }
     }
     if (changes) {
-      Flush flush = new Flush(connection, dialect, buckets);
+      Flush flush = new Flush(handle, dialect, buckets);
       if (overlay.heads.values().stream().anyMatch(Overlay.Head::isTrimmed)) {
         // What is deleted changes the counters.
         flush.write(overlay);
@@ -201,7 +204,7 @@ public final class WriterSession {
   public void commit(Prepared prepared) throws SQLException {
     commit();
     if (prepared.changes()) {
-      dialect.harden(connection, prepared.durable());
+      dialect.harden(handle, prepared.durable());
       counters = prepared.overlay().counters;
       found.rotation.written(prepared.overlay());
       if (prepared.overlay().heads.values().stream().anyMatch(Overlay.Head::isTrimmed)) {
@@ -213,14 +216,14 @@ public final class WriterSession {
   /** Commits a chore that changed the counters. */
   public void commit(Counters changed) throws SQLException {
     commit();
-    dialect.harden(connection, true);
+    dialect.harden(handle, true);
     counters = changed;
   }
 
   /** "Again" only of what is certainly undone; of the rest, the next session has to find out. */
   private void commit() throws SQLException {
     try {
-      connection.commit();
+      handle.getConnection().commit();
     } catch (SQLException e) {
       if (SqlFailure.of(e) == SqlFailure.RETRY && !dialect.isUndone(e)) {
         throw new SQLNonTransientConnectionException(SqlFailure.firstLine(e), "08007", e);
@@ -246,12 +249,12 @@ public final class WriterSession {
       mark(epoch());
       return;
     }
-    new Sql(connection).execute("select 1");
-    connection.rollback();
+    handle.execute("select 1");
+    handle.getConnection().rollback();
   }
 
   public void rollback() throws SQLException {
-    connection.rollback();
+    handle.getConnection().rollback();
   }
 
   /** Tells the next server, if no lock does, that it need not wait for this one. */
@@ -278,7 +281,7 @@ public final class WriterSession {
     return SerializationFailures.repeated(() -> {
       try {
         return work.run(this);
-      } catch (SQLException e) {
+      } catch (SQLException | JdbiException e) {
         if (SqlFailure.of(e) == SqlFailure.RETRY) {
           rollback();
         }
@@ -288,8 +291,8 @@ public final class WriterSession {
   }
 
   /** Gives the connection and with it the store back. */
-  public void close() throws SQLException {
-    connection.close();
+  public void close() {
+    handle.close();
   }
 
   /** Publishes the heads; the next offsets of queues that had more messages than was known. */

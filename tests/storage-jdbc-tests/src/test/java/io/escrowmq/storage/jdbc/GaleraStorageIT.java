@@ -11,11 +11,9 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.storage.jdbc.database.Connections;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.Readers;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.util.Map;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,16 +33,18 @@ class GaleraStorageIT extends WithoutLocksContract {
   @Override
   void endSessions() {
     String sessions = "select id from information_schema.processlist where db = ?";
-    try (Connection node = DriverManager.getConnection(galera.nodeUrl(0))) {
-      Sql sql = new Sql(node);
+    try (Handle handle = Jdbi.open(galera.nodeUrl(0))) {
       for (long id :
-          sql.list(sessions, row -> row.getLong(1), PostgresServer.schemaOf(directory))) {
+          handle.select(sessions, PostgresServer.schemaOf(directory)).mapTo(long.class).list()) {
         // One that has ended meanwhile is no failure.
-        sql.execute(
-            "begin not atomic declare continue handler for 1094 begin end; kill " + id + "; end");
+        handle
+            .createBatch()
+            .add(
+                "begin not atomic declare continue handler for 1094 begin end; kill "
+                    + id
+                    + "; end")
+            .execute();
       }
-    } catch (SQLException e) {
-      throw new IllegalStateException("the node did not end the sessions", e);
     }
   }
 

@@ -20,7 +20,6 @@ import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.jdbc.database.MariaDbDialect;
 import io.escrowmq.storage.jdbc.database.Schema;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -34,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -315,8 +316,8 @@ class MariaDbStorageIT {
                 assertThat(e).hasMessageContainingAll("is " + name, version, "no dialect");
                 assertThat(e.remedy()).contains("Galera", "CockroachDB");
               });
-      try (Connection connection = DriverManager.getConnection(url)) {
-        assertThat(new Sql(connection).list("show tables", row -> row.getString(1))).isEmpty();
+      try (Handle handle = Jdbi.open(url)) {
+        assertThat(handle.select("show tables").mapTo(String.class).list()).isEmpty();
       }
     }
   }

@@ -13,13 +13,11 @@ import io.escrowmq.spi.storage.testkit.contract.RetentionContract;
 import io.escrowmq.spi.storage.testkit.contract.SnapshotContract;
 import io.escrowmq.spi.storage.testkit.contract.TableContract;
 import io.escrowmq.storage.jdbc.database.Schema;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -88,11 +86,11 @@ class SerializationFailureIT extends EngineSuites {
   }
 
   @AfterAll
-  static void oneOfTenHasFailed() throws SQLException {
-    try (Connection connection = DriverManager.getConnection(PostgresServer.plainUrlFor(home))) {
+  static void oneOfTenHasFailed() {
+    try (Handle handle = Jdbi.open(PostgresServer.plainUrlFor(home))) {
       for (String kind : new String[] {"reads", "changes", "commits"}) {
-        long all = count(connection, kind);
-        long failed = count(connection, "failed_" + kind);
+        long all = count(handle, kind);
+        long failed = count(handle, "failed_" + kind);
         System.out.printf("serialization failures: %d of %d %s%n", failed, all, kind);
         assertThat(failed).as("failed %s of %s", kind, all).isBetween(all / 14, all / 7);
       }
@@ -112,10 +110,8 @@ class SerializationFailureIT extends EngineSuites {
     return url;
   }
 
-  private static long count(Connection connection, String sequence) throws SQLException {
-    return new Sql(connection)
-        .first("select last_value from failures." + sequence, row -> row.getLong(1))
-        .orElseThrow();
+  private static long count(Handle handle, String sequence) {
+    return handle.select("select last_value from failures." + sequence).mapTo(long.class).one();
   }
 
   @Nested

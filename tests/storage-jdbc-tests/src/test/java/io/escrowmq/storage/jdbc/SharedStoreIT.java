@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 
 /** Several servers on one PostgreSQL. */
@@ -41,7 +42,7 @@ class SharedStoreIT extends SharedStoreContract {
     List<CompletableFuture<SharedStore>> starting;
     try (Connection earlier = DriverManager.getConnection(url());
         Statement turn = earlier.createStatement()) {
-      assertThat(new SessionLocks.Postgres().takeTurn(earlier)).isTrue();
+      assertThat(new SessionLocks.Postgres().takeTurn(Jdbi.open(earlier))).isTrue();
       starting = startFour();
       Awaitility.await()
           .atMost(Duration.ofMinutes(2))
@@ -70,7 +71,7 @@ class SharedStoreIT extends SharedStoreContract {
         // The database notices a moment later that a connection was closed.
         Awaitility.await()
             .atMost(Duration.ofMinutes(1))
-            .until(() -> new SessionLocks.Postgres().own(stopped));
+            .until(() -> new SessionLocks.Postgres().own(Jdbi.open(stopped)));
         stopped.setAutoCommit(false);
         statement.executeUpdate(
             "insert into mq_group select group_no + 1, epoch, last_position + 1, last_version,"

@@ -17,16 +17,15 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,8 +141,8 @@ abstract class WithoutLocksContract {
   }
 
   final long number(String query) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(options(1).get("url"))) {
-      return new Sql(connection).first(query, row -> row.getLong(1)).orElseThrow();
+    try (Handle handle = Jdbi.open(options(1).get("url"))) {
+      return handle.select(query).mapTo(long.class).first();
     }
   }
 

@@ -147,8 +147,7 @@ final class Check {
     Database database = schema.database();
     Target target = database.target();
     report.fact(
-        "database",
-        database.run("say what it is", sql -> Product.of(sql.connection()).description()));
+        "database", database.run("say what it is", handle -> Product.of(handle).description()));
     report.fact("dialect", database.dialect());
     report.fact("URL", target.toString());
     if (!target.shownSettings().isEmpty()) {
@@ -157,8 +156,8 @@ final class Check {
     String driver =
         database.run(
             "name its driver",
-            sql -> {
-              DatabaseMetaData about = sql.connection().getMetaData();
+            handle -> {
+              DatabaseMetaData about = handle.getConnection().getMetaData();
               return about.getDriverName() + " " + about.getDriverVersion();
             });
     report.fact(

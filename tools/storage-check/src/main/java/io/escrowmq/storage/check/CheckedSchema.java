@@ -36,7 +36,8 @@ record CheckedSchema(Database database, String name) {
     Target target = database.target();
     String query = target.isMariaDb() ? "select database()" : "select current_schema()";
     Optional<String> current =
-        database.run("name its schema", sql -> sql.first(query, row -> row.getString(1)));
+        database.run(
+            "name its schema", handle -> handle.select(query).mapTo(String.class).findFirst());
     if (target.isMariaDb()) {
       return new CheckedSchema(
           database,
@@ -65,7 +66,8 @@ record CheckedSchema(Database database, String name) {
 
   private static CheckFailure unusable(Database database, String name) {
     String query = "select count(*) > 0 from pg_catalog.pg_namespace where nspname = ?";
-    return database.run("list its schemas", sql -> sql.isTrue(query, name))
+    return database.run(
+            "list its schemas", handle -> handle.select(query, name).mapTo(boolean.class).one())
         ? new CheckFailure(
             ExitCode.NO_PERMISSION,
             "the user may not use the schema " + name,
@@ -91,7 +93,8 @@ record CheckedSchema(Database database, String name) {
   private SortedSet<String> names(String query) {
     List<String> names =
         database.run(
-            "list what is in " + this, sql -> sql.list(query, row -> row.getString(1), name));
+            "list what is in " + this,
+            handle -> handle.select(query, name).mapTo(String.class).list());
     return new TreeSet<>(names);
   }
 

@@ -120,7 +120,9 @@ final class Claim implements AutoCloseable {
         "select count(*) = 2 from information_schema.columns where table_schema = ? and table_name = ? and column_name in ('holder', 'beat')";
     return schema
         .database()
-        .run("look at " + TABLE, sql -> sql.isTrue(query, schema.name(), TABLE));
+        .run(
+            "look at " + TABLE,
+            handle -> handle.select(query, schema.name(), TABLE).mapTo(boolean.class).one());
   }
 
   private static String named(Optional<Row> row) {
@@ -132,10 +134,11 @@ final class Claim implements AutoCloseable {
         .database()
         .run(
             "read " + TABLE,
-            sql ->
-                sql.first(
-                    "select holder, beat from " + TABLE,
-                    row -> new Row(row.getString(1), row.getLong(2))));
+            handle ->
+                handle
+                    .select("select holder, beat from " + TABLE)
+                    .map((row, _) -> new Row(row.getString(1), row.getLong(2)))
+                    .findFirst());
   }
 
   private void begin() {
@@ -144,9 +147,9 @@ final class Claim implements AutoCloseable {
             .database()
             .inTransaction(
                 "write " + TABLE,
-                sql -> {
-                  sql.execute("delete from " + TABLE);
-                  return sql.update("insert into " + TABLE + " values (1, ?, 0)", holder);
+                handle -> {
+                  handle.execute("delete from " + TABLE);
+                  return handle.execute("insert into " + TABLE + " values (1, ?, 0)", holder);
                 });
     var _ = heart.scheduleWithFixedDelay(this::beat, BEAT_MS, BEAT_MS, TimeUnit.MILLISECONDS);
   }
@@ -156,8 +159,9 @@ final class Claim implements AutoCloseable {
       int _ =
           beats.run(
               "write " + TABLE,
-              sql ->
-                  sql.update("update " + TABLE + " set beat = beat + 1 where holder = ?", holder));
+              handle ->
+                  handle.execute(
+                      "update " + TABLE + " set beat = beat + 1 where holder = ?", holder));
     } catch (CheckFailure e) {
       LOG.warn("others may take this check for killed: {}", e.getMessage());
     }

@@ -5,12 +5,13 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.Connections;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
-import io.escrowmq.storage.jdbc.rows.Sql;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.HandleCallback;
+import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,13 +39,7 @@ final class Database implements AutoCloseable {
   private final Target target;
   private final Connections connections;
   private final TimeSource time;
-  private @Nullable Connection connection;
-
-  /** Statements that may be executed again if they fail. */
-  @FunctionalInterface
-  interface Work<T> {
-    T on(Sql sql) throws SQLException;
-  }
+  private @Nullable Handle handle;
 
   private Database(Target target, Connections connections, TimeSource time) {
     this.target = target;
@@ -59,10 +54,10 @@ final class Database implements AutoCloseable {
    */
   static Database connect(Target target, TimeSource time) {
     Connections connections = new Connections(target.options());
-    try (Connection first = connections.open("check")) {
+    try (Handle first = connections.open("check")) {
       connections.dialect().requireFit(first);
-    } catch (SQLException e) {
-      throw unreachable(target, e);
+    } catch (SQLException | JdbiException e) {
+      throw unreachable(target, SqlFailure.unwrap(e));
     } catch (StorageException e) {
       throw new CheckFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e.remedy(), e);
     }
@@ -115,13 +110,7 @@ final class Database implements AutoCloseable {
 
   /** Executes a statement by itself, such as a definition. */
   void execute(String statement) {
-    boolean _ =
-        run(
-            statement,
-            sql -> {
-              sql.execute(statement);
-              return true;
-            });
+    int _ = run(statement, session -> session.execute(statement));
   }
 
   /** Makes a table that is not there yet, and that a cluster of MariaDB replicates. */
@@ -136,16 +125,8 @@ final class Database implements AutoCloseable {
   }
 
   /** As {@link #run}, all or nothing. */
-  <T> T inTransaction(String what, Work<T> work) {
-    return run(
-        what,
-        sql -> {
-          sql.connection().setAutoCommit(false);
-          T result = work.on(sql);
-          sql.connection().commit();
-          sql.connection().setAutoCommit(true);
-          return result;
-        });
+  <T> T inTransaction(String what, HandleCallback<T, SQLException> work) {
+    return run(what, session -> session.inTransaction(work));
   }
 
   /**
@@ -154,18 +135,18 @@ final class Database implements AutoCloseable {
    * @param what they are for, to follow "the database failed to"
    * @throws CheckFailure if the database refuses, or fails for too long
    */
-  synchronized <T> T run(String what, Work<T> work) {
+  synchronized <T> T run(String what, HandleCallback<T, SQLException> work) {
     long began = time.nanos();
     while (true) {
       try {
-        return work.on(new Sql(connection()));
-      } catch (SQLException e) {
+        return work.withHandle(handle());
+      } catch (SQLException | JdbiException e) {
         // Which also ends a transaction that was begun.
         close();
         SqlFailure kind = SqlFailure.of(e);
         boolean passing = kind == SqlFailure.RETRY || kind == SqlFailure.LOST;
         if (!passing || time.nanos() - began > AGAIN_FOR_NS) {
-          throw failed(what, e);
+          throw failed(what, SqlFailure.unwrap(e));
         }
         LockSupport.parkNanos(PAUSE_NS);
       } catch (RuntimeException e) {
@@ -188,24 +169,24 @@ final class Database implements AutoCloseable {
         : new CheckFailure(ExitCode.FAILED, message, "The log of the database may say why.", e);
   }
 
-  private Connection connection() throws SQLException {
-    if (connection == null) {
-      connection = connections.open("check");
-      connections.dialect().prepareWriter(connection);
-      connection.setNetworkTimeout(Runnable::run, ANSWER_MS);
+  private Handle handle() throws SQLException {
+    if (handle == null) {
+      handle = connections.open("check");
+      connections.dialect().prepareWriter(handle);
+      handle.getConnection().setNetworkTimeout(Runnable::run, ANSWER_MS);
     }
-    return connection;
+    return handle;
   }
 
   @Override
   public synchronized void close() {
-    Connection open = connection;
-    connection = null;
+    Handle open = handle;
+    handle = null;
     try {
       if (open != null) {
         open.close();
       }
-    } catch (SQLException e) {
+    } catch (JdbiException e) {
       LOG.warn("the end of a session was not heard: {}", SqlFailure.firstLine(e));
     }
   }

@@ -149,13 +149,13 @@ final class Rates {
       count +=
           database.run(
               "insert into " + TABLE,
-              sql -> {
+              handle -> {
                 List<Object> values = new ArrayList<>();
                 for (int i = 0; i < rowsACommit; i++) {
                   values.add(rows++);
                   values.add(body());
                 }
-                return sql.update(insert, values);
+                return handle.execute(insert, values.toArray());
               });
     }
     return count;

@@ -12,10 +12,8 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.copy.CopyMark;
 import io.escrowmq.storage.jdbc.JdbcStorageProvider;
 import io.escrowmq.storage.jdbc.database.Schema;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import io.escrowmq.tx.ServerSecret;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jdbi.v3.core.Handle;
 
 /**
  * The engine's tables in the checked schema. The engine makes them, as it does for a server. They
@@ -104,15 +103,15 @@ final class StoreTables {
     boolean _ =
         database.inTransaction(
             "empty the tables",
-            sql -> {
-              requireNoServer(sql);
+            handle -> {
+              requireNoServer(handle);
               for (String table : contents) {
-                sql.execute("delete from " + table);
+                handle.execute("delete from " + table);
               }
               for (String insert : firstRows) {
-                sql.execute(insert);
+                handle.execute(insert);
               }
-              return addMark(sql);
+              return addMark(handle);
             });
   }
 
@@ -128,17 +127,16 @@ final class StoreTables {
   }
 
   /** False if a test has left a mark of its own, which does the same. */
-  private boolean addMark(Sql sql) throws SQLException {
-    if (has(sql, CopyMark.TABLE)) {
+  private boolean addMark(Handle handle) {
+    if (has(handle, CopyMark.TABLE)) {
       return false;
     }
     for (TableRow row : mark) {
-      int _ =
-          sql.update(
-              "insert into mq_row (table_name, row_key, row_value, version) values (?, ?, ?, 0)",
-              CopyMark.TABLE,
-              row.key().toArray(),
-              row.value().toArray());
+      handle.execute(
+          "insert into mq_row (table_name, row_key, row_value, version) values (?, ?, ?, 0)",
+          CopyMark.TABLE,
+          row.key().toArray(),
+          row.value().toArray());
     }
     return true;
   }
@@ -147,17 +145,18 @@ final class StoreTables {
   void removeMark() {
     // The engine gives no row the version 0.
     String delete = "delete from mq_row where table_name = ? and version = 0";
-    int _ = database.run("remove the store's mark", sql -> sql.update(delete, CopyMark.TABLE));
+    int _ =
+        database.run("remove the store's mark", handle -> handle.execute(delete, CopyMark.TABLE));
   }
 
   /** True if a server has made this store its own. */
   boolean belongToServer() {
     return schema.tables().contains("mq_row")
-        && database.run("read mq_row", sql -> has(sql, ServerSecret.TABLE));
+        && database.run("read mq_row", handle -> has(handle, ServerSecret.TABLE));
   }
 
-  private void requireNoServer(Sql sql) throws SQLException {
-    if (has(sql, ServerSecret.TABLE)) {
+  private void requireNoServer(Handle handle) {
+    if (has(handle, ServerSecret.TABLE)) {
       throw takenByServer();
     }
   }
@@ -170,8 +169,11 @@ final class StoreTables {
             + " an empty one.");
   }
 
-  private static boolean has(Sql sql, String table) throws SQLException {
-    return sql.isTrue("select count(*) > 0 from mq_row where table_name = ?", table);
+  private static boolean has(Handle handle, String table) {
+    return handle
+        .select("select count(*) > 0 from mq_row where table_name = ?", table)
+        .mapTo(boolean.class)
+        .one();
   }
 
   /** Drops them for good. Waits until they are made, if that is under way. */

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.commandline.ExitCode;
 import io.escrowmq.dev.mariadb.DevMariaDb;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,10 +37,9 @@ final class MariaDbCheckIT {
       assertThat(run.code()).as("%s", run).isZero();
       assertThat(run.out()).containsPattern("dialect +mariadb");
 
-      try (Connection connection = DriverManager.getConnection(url)) {
-        Sql sql = new Sql(connection);
-        assertThat(sql.list("show tables", row -> row.getString(1))).isEmpty();
-        sql.execute("create table accounts (id int primary key)");
+      try (Handle handle = Jdbi.open(url)) {
+        assertThat(handle.select("show tables").mapTo(String.class).list()).isEmpty();
+        handle.execute("create table accounts (id int primary key)");
       }
       Run refused = Run.of(arguments);
       assertThat(refused.code()).isEqualTo(ExitCode.CONFLICT);

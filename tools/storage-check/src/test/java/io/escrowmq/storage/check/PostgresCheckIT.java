@@ -12,15 +12,11 @@ import io.escrowmq.server.settings.NodeSettingsFactory;
 import io.escrowmq.server.settings.SettingsText;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.check.Result.Verdict;
-import io.escrowmq.storage.jdbc.rows.Sql;
 import io.escrowmq.tx.ServerSecret;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +24,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -326,18 +324,14 @@ final class PostgresCheckIT {
   }
 
   private static List<String> query(String sql) {
-    try (Connection connection = DriverManager.getConnection(administrator)) {
-      return new Sql(connection).list(sql, row -> row.getString(1));
-    } catch (SQLException e) {
-      throw new IllegalStateException("the test database refused " + sql, e);
+    try (Handle handle = Jdbi.open(administrator)) {
+      return handle.select(sql).mapTo(String.class).list();
     }
   }
 
   private static void administer(String sql) {
-    try (Connection connection = DriverManager.getConnection(administrator)) {
-      new Sql(connection).execute(sql);
-    } catch (SQLException e) {
-      throw new IllegalStateException("the test database refused " + sql, e);
+    try (Handle handle = Jdbi.open(administrator)) {
+      handle.execute(sql);
     }
   }
 

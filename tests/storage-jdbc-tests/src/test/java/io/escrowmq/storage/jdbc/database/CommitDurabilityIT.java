@@ -15,6 +15,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,8 +69,8 @@ class CommitDurabilityIT {
   @Test
   void aDatabaseInMemoryKeepsNothing() throws SQLException {
     Dialect h2 = new H2Dialect();
-    try (Connection memory = DriverManager.getConnection("jdbc:h2:mem:promise");
-        Connection file = DriverManager.getConnection("jdbc:h2:file:" + directory.resolve("f"))) {
+    try (Handle memory = Jdbi.open("jdbc:h2:mem:promise");
+        Handle file = Jdbi.open("jdbc:h2:file:" + directory.resolve("f"))) {
       assertThat(CommitDurability.of(h2, memory).durable()).isEmpty();
       assertThat(CommitDurability.of(h2, memory).written()).isEmpty();
       assertThat(CommitDurability.of(h2, file).durable()).contains(SERVER_KILL);
@@ -77,10 +79,9 @@ class CommitDurabilityIT {
 
   private CommitDurability postgres(String more) throws SQLException {
     Dialect dialect = new PostgresDialect();
-    try (Connection connection =
-        DriverManager.getConnection(PostgresServer.urlFor(directory) + more)) {
-      dialect.prepareWriter(connection);
-      return CommitDurability.of(dialect, connection);
+    try (Handle handle = Jdbi.open(PostgresServer.urlFor(directory) + more)) {
+      dialect.prepareWriter(handle);
+      return CommitDurability.of(dialect, handle);
     }
   }
 

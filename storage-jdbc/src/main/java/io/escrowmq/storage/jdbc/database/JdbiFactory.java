@@ -1,0 +1,36 @@
+package io.escrowmq.storage.jdbc.database;
+
+import org.jdbi.v3.core.ConnectionFactory;
+import org.jdbi.v3.core.Handles;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.statement.SqlStatements;
+import org.jdbi.v3.core.statement.StatementExceptions;
+import org.jdbi.v3.core.statement.StatementExceptions.MessageRendering;
+
+/**
+ * Creates the server's Jdbi instances.
+ *
+ * <p>Jdbi wraps the driver's exceptions in the unchecked {@code JdbiException}. Code that handles
+ * database failures must catch it as well as {@code SQLException}; {@link SqlFailure} classifies
+ * both.
+ */
+public final class JdbiFactory {
+
+  /** Leaves only an ellipsis and a brace. With less, statements fail during a flight recording. */
+  private static final int MIN_RECORDED_ARGUMENTS_LENGTH = 2;
+
+  private JdbiFactory() {}
+
+  /** Returns an instance whose handles close their connections when they are closed. */
+  public static Jdbi create(ConnectionFactory connections) {
+    Jdbi jdbi = Jdbi.create(connections);
+    // Arguments include message bodies and secrets. By default, Jdbi copies arguments into
+    // exception messages and flight recordings.
+    jdbi.getConfig(StatementExceptions.class).setMessageRendering(MessageRendering.NONE);
+    jdbi.getConfig(SqlStatements.class).setJfrParamMaxLength(MIN_RECORDED_ARGUMENTS_LENGTH);
+    // The database rolls back when the connection closes. By default, Jdbi sends a rollback first,
+    // which blocks on an unresponsive database, and then throws.
+    jdbi.getConfig(Handles.class).setForceEndTransactions(false);
+    return jdbi;
+  }
+}
