@@ -1,16 +1,12 @@
 package io.escrowmq.samples.bank;
 
 import io.escrowmq.samples.demo.Money;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import javax.sql.DataSource;
+import org.jdbi.v3.core.Jdbi;
 
 /**
  * The judgement, from the databases alone: every debit has exactly one credit of the same amount
@@ -26,8 +22,7 @@ record Audit(int debits, long moneyBeforeCents, long moneyAfterCents, List<Strin
   private static final int MAX_FINDINGS = 10;
 
   /** Reads both databases. */
-  static Audit of(DataSource debitSide, DataSource creditSide, long moneyBeforeCents)
-      throws SQLException {
+  static Audit of(Jdbi debitSide, Jdbi creditSide, long moneyBeforeCents) {
     Map<String, Long> debits = figures(debitSide, "SELECT transfer_id, amount_cents FROM transfer");
     Map<String, Long> credits =
         figures(
@@ -65,7 +60,7 @@ record Audit(int debits, long moneyBeforeCents, long moneyAfterCents, List<Strin
   }
 
   /** Ids of the messages whose local transaction committed. */
-  static Set<String> committedMessages(DataSource debitSide) throws SQLException {
+  static Set<String> committedMessages(Jdbi debitSide) {
     return figures(debitSide, "SELECT tx_id, 1 FROM escrow_tx WHERE state = 'C'").keySet();
   }
 
@@ -84,20 +79,20 @@ record Audit(int debits, long moneyBeforeCents, long moneyAfterCents, List<Strin
     return lines;
   }
 
-  private static long balance(DataSource source) throws SQLException {
+  private static long balance(Jdbi source) {
     return figures(source, "SELECT 'all', SUM(balance_cents) FROM account").getOrDefault("all", 0L);
   }
 
   /** The second column by the first. */
-  private static Map<String, Long> figures(DataSource source, String sql) throws SQLException {
-    Map<String, Long> figures = new TreeMap<>();
-    try (Connection connection = source.getConnection();
-        PreparedStatement select = connection.prepareStatement(sql);
-        ResultSet rows = select.executeQuery()) {
-      while (rows.next()) {
-        figures.put(rows.getString(1), rows.getLong(2));
-      }
-    }
-    return figures;
+  private static Map<String, Long> figures(Jdbi source, String sql) {
+    return source.withHandle(handle ->
+        handle
+            .select(sql)
+            .reduceResultSet(
+                new TreeMap<>(),
+                (figures, row, context) -> {
+                  figures.put(row.getString(1), row.getLong(2));
+                  return figures;
+                }));
   }
 }

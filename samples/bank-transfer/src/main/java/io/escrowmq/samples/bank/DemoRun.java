@@ -28,8 +28,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
-import javax.sql.DataSource;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.JdbiException;
 
 /**
  * One run of the demo:
@@ -103,7 +104,7 @@ final class DemoRun implements Command.Run {
           "A process cannot be run: " + e,
           "Check --java and --server-jar, and the space on disk.",
           e);
-    } catch (SQLException e) {
+    } catch (SQLException | JdbiException e) {
       throw new DemoFailure(
           "The demo's own database failed: " + firstLine(e),
           "Check the space on disk and run it again.",
@@ -166,7 +167,7 @@ final class DemoRun implements Command.Run {
           awaitSettled();
         }
       }
-      return report(debitSide, creditSide);
+      return report(Jdbi.create(debitSide), Jdbi.create(creditSide));
     }
   }
 
@@ -269,7 +270,7 @@ final class DemoRun implements Command.Run {
     }
   }
 
-  private boolean report(DataSource debitSide, DataSource creditSide) throws SQLException {
+  private boolean report(Jdbi debitSide, Jdbi creditSide) {
     Audit audit = Audit.of(debitSide, creditSide, 2L * options.accounts() * OPENING_BALANCE_CENTS);
     Set<String> strays = new HashSet<>(scoreboard.delivered());
     strays.removeAll(Audit.committedMessages(debitSide));
@@ -307,7 +308,7 @@ final class DemoRun implements Command.Run {
         .collect(Collectors.joining(", "));
   }
 
-  private static String firstLine(SQLException e) {
+  private static String firstLine(Exception e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("no reason given");
   }
 }

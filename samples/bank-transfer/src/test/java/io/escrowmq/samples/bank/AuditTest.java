@@ -2,32 +2,32 @@ package io.escrowmq.samples.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.samples.bank.contract.Accounts;
 import io.escrowmq.samples.bank.credit.CreditDatabase;
 import io.escrowmq.samples.bank.debit.DebitDatabase;
-import java.sql.Connection;
-import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** The judge must see every way in which the money can be wrong. */
 final class AuditTest {
-  private DataSource debitSide;
-  private DataSource creditSide;
+  private Jdbi debitSide;
+  private Jdbi creditSide;
 
   @BeforeEach
-  void createDatabases(TestInfo test) throws SQLException {
+  void createDatabases(TestInfo test) {
     String name = test.getTestMethod().orElseThrow().getName();
-    debitSide = TestDatabase.named("audit-debit-" + name);
-    creditSide = TestDatabase.named("audit-credit-" + name);
-    new DebitDatabase(debitSide).create(1, 1_000);
-    new CreditDatabase(creditSide).create(1, 1_000);
+    DataSource debits = TestDatabase.named("audit-debit-" + name);
+    DataSource credits = TestDatabase.named("audit-credit-" + name);
+    new DebitDatabase(debits).create(1, 1_000);
+    new CreditDatabase(credits).create(1, 1_000);
+    debitSide = Jdbi.create(debits);
+    creditSide = Jdbi.create(credits);
   }
 
   @Test
-  void passesWhatIsRight() throws SQLException {
+  void passesWhatIsRight() {
     debited(100, true);
     credited(100, 1);
 
@@ -39,7 +39,7 @@ final class AuditTest {
   }
 
   @Test
-  void seesALostMessage() throws SQLException {
+  void seesALostMessage() {
     debited(100, true);
 
     assertThat(Audit.of(debitSide, creditSide, 2_000).findings())
@@ -48,7 +48,7 @@ final class AuditTest {
   }
 
   @Test
-  void seesAMessageThatShouldNotHaveBeenVisible() throws SQLException {
+  void seesAMessageThatShouldNotHaveBeenVisible() {
     credited(100, 1);
 
     assertThat(Audit.of(debitSide, creditSide, 2_000).findings())
@@ -57,7 +57,7 @@ final class AuditTest {
   }
 
   @Test
-  void seesACreditAppliedTwice() throws SQLException {
+  void seesACreditAppliedTwice() {
     debited(100, true);
     credited(100, 2);
 
@@ -67,7 +67,7 @@ final class AuditTest {
   }
 
   @Test
-  void seesAMissingJournalRow() throws SQLException {
+  void seesAMissingJournalRow() {
     debited(100, false);
     credited(100, 1);
 
@@ -75,7 +75,7 @@ final class AuditTest {
         .containsExactly("T1: debited, with 0 journal rows instead of 1");
   }
 
-  private void debited(long cents, boolean journalRow) throws SQLException {
+  private void debited(long cents, boolean journalRow) {
     execute(debitSide, "INSERT INTO transfer VALUES ('T1', 'tx', 0, " + cents + ")");
     execute(debitSide, "UPDATE account SET balance_cents = balance_cents - " + cents);
     if (journalRow) {
@@ -83,16 +83,14 @@ final class AuditTest {
     }
   }
 
-  private void credited(long cents, int times) throws SQLException {
+  private void credited(long cents, int times) {
     for (int time = 0; time < times; time++) {
       execute(creditSide, "INSERT INTO receipt VALUES ('T1', 0, " + cents + ")");
       execute(creditSide, "UPDATE account SET balance_cents = balance_cents + " + cents);
     }
   }
 
-  private static void execute(DataSource dataSource, String sql) throws SQLException {
-    try (Connection connection = dataSource.getConnection()) {
-      Accounts.run(connection, sql);
-    }
+  private static void execute(Jdbi database, String sql) {
+    database.useHandle(handle -> handle.execute(sql));
   }
 }

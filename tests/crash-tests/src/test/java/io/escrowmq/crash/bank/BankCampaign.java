@@ -14,7 +14,6 @@ import io.escrowmq.samples.bank.debit.DebitDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -109,7 +108,7 @@ final class BankCampaign {
     }
   }
 
-  private long openAccounts() throws SQLException {
+  private long openAccounts() {
     for (Side side : Side.values()) {
       PGSimpleDataSource source = new PGSimpleDataSource();
       source.setUrl(database.url(side.schema()));

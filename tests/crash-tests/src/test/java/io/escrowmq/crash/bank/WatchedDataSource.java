@@ -37,9 +37,11 @@ final class WatchedDataSource {
     return proxy(
         Connection.class,
         (proxy, method, arguments) -> {
-          if (method.getName().equals("prepareStatement") && arguments.length == 1) {
+          if (method.getName().equals("prepareStatement")) {
             String sql = (String) arguments[0];
-            PreparedStatement statement = connection.prepareStatement(sabotage.rewrite(sql));
+            Object[] rewritten = arguments.clone();
+            rewritten[0] = sabotage.rewrite(sql);
+            PreparedStatement statement = (PreparedStatement) call(connection, method, rewritten);
             return watched(statement, sql, points, sabotage);
           }
           boolean end = ENDS.contains(method.getName());

@@ -1,9 +1,7 @@
 package io.escrowmq.samples.bank.contract;
 
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
-import javax.sql.DataSource;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.statement.PreparedBatch;
 
 /** The table of accounts, which each service has in its own database beside tables of its own. */
 public final class Accounts {
@@ -23,31 +21,18 @@ public final class Accounts {
    *
    * @param others statements that create the service's other tables
    */
-  public static void open(
-      DataSource dataSource, int accounts, long openingBalanceCents, String... others)
-      throws SQLException {
-    try (Connection connection = dataSource.getConnection()) {
-      run(connection, DDL);
+  public static void open(Jdbi jdbi, int accounts, long openingBalanceCents, String... others) {
+    jdbi.useHandle(handle -> {
+      handle.execute(DDL);
       for (String other : others) {
-        run(connection, other);
+        handle.execute(other);
       }
+      PreparedBatch batch =
+          handle.prepareBatch("INSERT INTO account (id, balance_cents) VALUES (?, ?)");
       for (int account = 0; account < accounts; account++) {
-        run(
-            connection,
-            "INSERT INTO account (id, balance_cents) VALUES (?, ?)",
-            account,
-            openingBalanceCents);
+        batch.add(account, openingBalanceCents);
       }
-    }
-  }
-
-  /** Runs a statement with these values; returns how many rows it changed. */
-  public static int run(Connection connection, String sql, Object... values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < values.length; i++) {
-        statement.setObject(i + 1, values[i]);
-      }
-      return statement.executeUpdate();
-    }
+      batch.execute();
+    });
   }
 }

@@ -5,6 +5,8 @@ import io.escrowmq.samples.bank.contract.Accounts;
 import io.escrowmq.samples.bank.contract.Transfer;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 
 /**
  * Accounts of the credit side, and the inbox that makes crediting idempotent: its row and the new
@@ -23,17 +25,17 @@ public final class CreditDatabase {
       )\
       """;
 
-  private final DataSource dataSource;
+  private final Jdbi jdbi;
   private final Inbox inbox = Inbox.create();
 
   public CreditDatabase(DataSource dataSource) {
-    this.dataSource = dataSource;
+    this.jdbi = Jdbi.create(dataSource);
   }
 
   /** Creates the tables and opens the accounts, all with the same balance. */
-  public void create(int accounts, long openingBalanceCents) throws SQLException {
+  public void create(int accounts, long openingBalanceCents) {
     // The script of H2 is that of PostgreSQL, too.
-    Accounts.open(dataSource, accounts, openingBalanceCents, RECEIPTS, Inbox.ddl("H2"));
+    Accounts.open(jdbi, accounts, openingBalanceCents, RECEIPTS, Inbox.ddl("H2"));
   }
 
   /**
@@ -42,28 +44,31 @@ public final class CreditDatabase {
    * @return false if this transfer was credited before: a duplicate, nothing changed
    */
   boolean credit(Transfer transfer) throws SQLException {
-    return inbox.once(
-        dataSource,
-        GROUP,
-        transfer.id(),
-        transfer.toBody(),
-        connection -> {
-          Accounts.run(
-              connection,
-              "INSERT INTO receipt (transfer_id, to_account, amount_cents) VALUES (?, ?, ?)",
-              transfer.id(),
-              transfer.toAccount(),
-              transfer.amountCents());
-          int credited =
-              Accounts.run(
-                  connection,
-                  "UPDATE account SET balance_cents = balance_cents + ? WHERE id = ?",
-                  transfer.amountCents(),
-                  transfer.toAccount());
-          if (credited == 0) {
-            throw new SQLException(
-                "there is no account " + transfer.toAccount() + " for transfer " + transfer.id());
-          }
-        });
+    return jdbi.inTransaction(handle ->
+        inbox.once(
+            handle.getConnection(),
+            GROUP,
+            transfer.id(),
+            transfer.toBody(),
+            connection -> credit(handle, transfer)));
+  }
+
+  private static void credit(Handle handle, Transfer transfer) throws SQLException {
+    handle
+        .createUpdate(
+            "INSERT INTO receipt (transfer_id, to_account, amount_cents)"
+                + " VALUES (:id, :toAccount, :amountCents)")
+        .bindMethods(transfer)
+        .execute();
+    int credited =
+        handle
+            .createUpdate(
+                "UPDATE account SET balance_cents = balance_cents + :amountCents WHERE id = :toAccount")
+            .bindMethods(transfer)
+            .execute();
+    if (credited == 0) {
+      throw new SQLException(
+          "there is no account " + transfer.toAccount() + " for transfer " + transfer.id());
+    }
   }
 }

@@ -10,6 +10,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.jdbi.v3.core.JdbiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +68,7 @@ public final class CreditService implements AutoCloseable {
         } else {
           observer.duplicateFiltered(transfer);
         }
-      } catch (SQLException e) {
+      } catch (SQLException | JdbiException e) {
         LOG.warn(
             "transfer {}: the database failed, the message will be delivered again",
             transfer.id(),

@@ -4,10 +4,12 @@ import io.escrowmq.journal.Journal;
 import io.escrowmq.journal.LateCommitException;
 import io.escrowmq.samples.bank.contract.Accounts;
 import io.escrowmq.samples.bank.contract.Transfer;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.JdbiException;
 
 /**
  * Accounts of the debit side, the transfers taken from them, and the journal that says which of
@@ -30,15 +32,17 @@ public final class DebitDatabase {
       """;
 
   private final DataSource dataSource;
+  private final Jdbi jdbi;
   private final Journal journal = Journal.create();
 
   public DebitDatabase(DataSource dataSource) {
     this.dataSource = dataSource;
+    this.jdbi = Jdbi.create(dataSource);
   }
 
   /** Creates the tables and opens the accounts, all with the same balance. */
-  public void create(int accounts, long openingBalanceCents) throws SQLException {
-    Accounts.open(dataSource, accounts, openingBalanceCents, TRANSFERS, Journal.ddl());
+  public void create(int accounts, long openingBalanceCents) {
+    Accounts.open(jdbi, accounts, openingBalanceCents, TRANSFERS, Journal.ddl());
   }
 
   /**
@@ -48,55 +52,47 @@ public final class DebitDatabase {
    * @param txId id of the transactional message this debit belongs to
    * @throws SQLException when the database failed; the outcome is then unknown, and only the
    *     journal can tell
+   * @throws JdbiException likewise, if a statement or the commit failed in Jdbi
    */
   DebitResult debit(Transfer transfer, String txId) throws SQLException {
     if (transfer.amountCents() > TRANSFER_LIMIT_CENTS) {
       return DebitResult.REFUSED;
     }
-    try (Connection connection = dataSource.getConnection()) {
-      connection.setAutoCommit(false);
-      DebitResult result;
-      try {
-        result = debit(connection, transfer, txId);
-      } catch (SQLException e) {
-        connection.rollback();
-        throw e;
-      }
-      if (result == DebitResult.DEBITED) {
-        connection.commit();
-      } else {
-        connection.rollback();
+    return jdbi.inTransaction(handle -> {
+      DebitResult result = debit(handle, transfer, txId);
+      if (result != DebitResult.DEBITED) {
+        handle.rollback();
       }
       return result;
-    }
+    });
   }
 
-  private DebitResult debit(Connection connection, Transfer transfer, String txId)
-      throws SQLException {
+  private DebitResult debit(Handle handle, Transfer transfer, String txId) throws SQLException {
     try {
-      Accounts.run(
-          connection,
-          "INSERT INTO transfer (transfer_id, tx_id, from_account, amount_cents) VALUES (?, ?, ?, ?)",
-          transfer.id(),
-          txId,
-          transfer.fromAccount(),
-          transfer.amountCents());
+      handle
+          .createUpdate(
+              "INSERT INTO transfer (transfer_id, tx_id, from_account, amount_cents)"
+                  + " VALUES (:id, :txId, :fromAccount, :amountCents)")
+          .bindMethods(transfer)
+          .bind("txId", txId)
+          .execute();
       int taken =
-          Accounts.run(
-              connection,
-              "UPDATE account SET balance_cents = balance_cents - ? WHERE id = ? AND balance_cents >= ?",
-              transfer.amountCents(),
-              transfer.fromAccount(),
-              transfer.amountCents());
+          handle
+              .createUpdate(
+                  "UPDATE account SET balance_cents = balance_cents - :amountCents"
+                      + " WHERE id = :fromAccount AND balance_cents >= :amountCents")
+              .bindMethods(transfer)
+              .execute();
       if (taken == 0) {
         return DebitResult.REFUSED;
       }
-      journal.committing(connection, txId);
+      journal.committing(handle.getConnection(), txId);
       return DebitResult.DEBITED;
     } catch (LateCommitException e) {
       return DebitResult.FENCED;
-    } catch (SQLException e) {
-      if (UNIQUE_VIOLATION.equals(e.getSQLState())) {
+    } catch (JdbiException e) {
+      if (e.getCause() instanceof SQLException cause
+          && UNIQUE_VIOLATION.equals(cause.getSQLState())) {
         return DebitResult.ALREADY_DEBITED;
       }
       throw e;

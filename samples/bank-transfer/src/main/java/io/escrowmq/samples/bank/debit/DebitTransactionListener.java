@@ -7,6 +7,7 @@ import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.jdbi.v3.core.JdbiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,7 @@ final class DebitTransactionListener implements TransactionListener {
       return result == DebitResult.DEBITED
           ? LocalTransactionState.COMMIT_MESSAGE
           : LocalTransactionState.ROLLBACK_MESSAGE;
-    } catch (SQLException e) {
+    } catch (SQLException | JdbiException e) {
       // The commit may or may not have happened. Say so: the server asks later, and the journal
       // knows.
       LOG.warn(

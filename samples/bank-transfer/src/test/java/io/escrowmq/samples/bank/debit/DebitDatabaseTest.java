@@ -21,7 +21,7 @@ final class DebitDatabaseTest {
   private DebitDatabase database;
 
   @BeforeEach
-  void createDatabase(TestInfo test) throws SQLException {
+  void createDatabase(TestInfo test) {
     dataSource = TestDatabase.named("debit-" + test.getTestMethod().orElseThrow().getName());
     database = new DebitDatabase(dataSource);
     database.create(1, OPENING_BALANCE_CENTS);
