@@ -19,6 +19,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -28,6 +30,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Tests of an application as its developer writes them. */
@@ -40,16 +43,27 @@ final class ServerOfATestIT {
 
     private final EscrowTemplate messages;
     private final JdbcTemplate sql;
+    private final Jdbi jdbi;
 
-    Mill(EscrowTemplate messages, JdbcTemplate sql) {
+    Mill(EscrowTemplate messages, JdbcTemplate sql, DataSource database) {
       this.messages = messages;
       this.sql = sql;
+      this.jdbi = Jdbi.create(new TransactionAwareDataSourceProxy(database));
     }
 
     @Transactional
     public void grind(String topic, String grain) {
       sql.update("insert into texts values (?)", grain);
       messages.send(topic, grain);
+    }
+
+    @Transactional
+    public void grindWithJdbi(String topic, String grain, Runnable beforeCommit) {
+      jdbi.useTransaction(handle -> {
+        handle.execute("insert into texts values (?)", grain);
+        messages.send(topic, grain);
+      });
+      beforeCommit.run();
     }
 
     public void grindLater(String topic, String grain, Duration delay) {
@@ -109,6 +123,25 @@ final class ServerOfATestIT {
           .isInstanceOf(SendFailedException.class);
       assertThat(mill.ground("barley")).isEmpty();
       server.topic("beer").hasTexts("hops");
+    }
+
+    @Test
+    void sendJoinsAJdbiTransaction(EscrowServer server) {
+      Runnable failure =
+          () -> {
+            throw new IllegalStateException("failed after the send");
+          };
+      assertThatThrownBy(() -> mill.grindWithJdbi("meal", "millet", failure))
+          .hasMessage("failed after the send");
+      server.failNext(Request.SEND, 1);
+      assertThatThrownBy(() -> mill.grindWithJdbi("meal", "rice", () -> {}))
+          .isInstanceOf(SendFailedException.class);
+      mill.grindWithJdbi("meal", "spelt", () -> {});
+
+      assertThat(mill.ground("millet")).isEmpty();
+      assertThat(mill.ground("rice")).isEmpty();
+      assertThat(mill.ground("spelt")).containsExactly("spelt");
+      server.topic("meal").hasTexts("spelt");
     }
 
     @Test
