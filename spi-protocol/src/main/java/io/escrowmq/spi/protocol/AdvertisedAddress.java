@@ -13,34 +13,31 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * An address that others are told. It keeps the name that the operator wrote: what the name means
- * on this machine is not what it means on another one. On many machines their own name is a
- * loopback address in {@code /etc/hosts}.
+ * Resolves the address that is advertised to clients. The host name is kept as the operator wrote it, because a name may resolve differently on other machines: on many machines, {@code /etc/hosts} maps the machine's own name to a loopback address.
  */
 public final class AdvertisedAddress {
 
   private AdvertisedAddress() {}
 
-  /** Finds the addresses of a name. */
+  /**
+   * Resolves a host name to its addresses.
+   */
   @FunctionalInterface
   interface Names {
     InetAddress[] of(String host) throws UnknownHostException;
   }
 
   /**
-   * The address with the name as it is written. Its numbers, which message ids carry, are a
-   * loopback address only if the operator wrote one, or the machine has no other. Blocks.
-   *
-   * @return unresolved if the name has no address
+   * Returns an address that keeps the host name as written. The IP address, which message ids contain, is a loopback address only if the operator configured one or the machine has no other. Blocks.
+   * @return an unresolved address if the name cannot be resolved
    */
   public static InetSocketAddress of(String host, int port) {
     return of(host, port, InetAddress::getAllByName, AdvertisedAddress::ofThisMachine);
   }
 
   /**
-   * The same for a listener, which is of no use without an address.
-   *
-   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the name has none
+   * Like {@link #of(String, int)}, for a listener, which requires a resolved address.
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the name cannot be resolved
    */
   public static InetSocketAddress ofListener(String host, int port) {
     InetSocketAddress address = of(host, port);
@@ -72,7 +69,9 @@ public final class AdvertisedAddress {
     }
   }
 
-  /** The host as clients are told it: a name as it is written, and loopback in numbers. */
+  /**
+   * Returns the host to advertise: the name as written, or the IP literal for a loopback address.
+   */
   public static String hostOf(InetSocketAddress address) {
     InetAddress known = address.getAddress();
     return known != null && known.isLoopbackAddress()
@@ -80,13 +79,17 @@ public final class AdvertisedAddress {
         : address.getHostString();
   }
 
-  /** True for {@code localhost} and for numbers that say the same. */
+  /**
+   * Whether the host is {@code localhost} or a loopback IP literal.
+   */
   public static boolean isWrittenAsLocal(String host) {
     return host.equalsIgnoreCase("localhost")
         || literal(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
-  /** The address if the text is one, and not a name. */
+  /**
+   * Parses an IP literal. Returns empty for a host name.
+   */
   public static Optional<InetAddress> literal(String host) {
     try {
       return Optional.of(InetAddress.ofLiteral(host));
@@ -95,7 +98,9 @@ public final class AdvertisedAddress {
     }
   }
 
-  /** The addresses under which other machines may reach this one, the likeliest first. */
+  /**
+   * Returns the addresses at which other machines may reach this machine, the most likely first.
+   */
   public static List<InetAddress> ofThisMachine() {
     try {
       return NetworkInterface.networkInterfaces()
@@ -105,7 +110,7 @@ public final class AdvertisedAddress {
           .sorted(Comparator.comparingInt(it -> it.getAddress().length))
           .toList();
     } catch (SocketException e) {
-      return List.of(); // as good as none
+      return List.of(); // treated as having no addresses
     }
   }
 

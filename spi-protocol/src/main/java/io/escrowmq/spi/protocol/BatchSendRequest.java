@@ -4,9 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Several messages for one queue: stored at consecutive offsets, all or none.
- *
- * @param envelope everything but body, flag and properties, which its entries have of their own
+ * Several messages for one queue, stored atomically at consecutive offsets.
+ * @param envelope the fields shared by all entries: everything except body, flag and properties
  */
 public record BatchSendRequest(SendRequest envelope, List<Entry> entries) {
 
@@ -14,7 +13,9 @@ public record BatchSendRequest(SendRequest envelope, List<Entry> entries) {
     entries = List.copyOf(entries);
   }
 
-  /** Messages that one client sent to one topic; of their flags, only the application's count. */
+  /**
+   * Creates a batch from messages that one client sent to one topic. Only the application flag of each message is kept; the system flag comes from the first message.
+   */
   public static BatchSendRequest of(List<SendRequest> messages) {
     return new BatchSendRequest(
         messages.getFirst(),

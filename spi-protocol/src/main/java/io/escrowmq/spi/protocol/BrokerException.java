@@ -3,7 +3,9 @@ package io.escrowmq.spi.protocol;
 import io.escrowmq.spi.storage.OwnCommand;
 import org.jspecify.annotations.Nullable;
 
-/** A refusal of the broker: a code for programs, a sentence and a remedy for people. */
+/**
+ * Thrown when the broker rejects a request. Carries an error code for programs, and a message and a remedy for users.
+ */
 public final class BrokerException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,33 +14,40 @@ public final class BrokerException extends RuntimeException {
   private final String remedy;
 
   /**
-   * A refusal.
-   *
-   * @param message what happened and why
-   * @param remedy what to do next
+   * Creates an exception.
+   * @param message the error and its reason
+   * @param remedy the action that resolves the error
    */
   public BrokerException(ErrorCode code, String message, String remedy) {
     this(code, message, remedy, null);
   }
 
-  /** A refusal with the failure that led to it. */
+  /**
+   * Creates an exception with a cause.
+   */
   public BrokerException(ErrorCode code, String message, String remedy, @Nullable Throwable cause) {
     super(message, cause);
     this.code = code;
     this.remedy = OwnCommand.in(remedy);
   }
 
-  /** For programs. */
+  /**
+   * Returns the error code.
+   */
   public ErrorCode code() {
     return code;
   }
 
-  /** What to do next. */
+  /**
+   * Returns the action that resolves the error; may be empty.
+   */
   public String remedy() {
     return remedy;
   }
 
-  /** Message and remedy, as shown to a client. */
+  /**
+   * Returns the message and the remedy, as shown to a client.
+   */
   public String describe() {
     return remedy.isEmpty() ? getMessage() + "" : getMessage() + ". " + remedy;
   }

@@ -6,14 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who a broker is to its clients.
- *
- * @param cluster cluster name; also a routable topic name
- * @param name broker name; also a routable topic name
- * @param region the MSG_REGION that producers are told
- * @param address the advertised address, resolved; part of message ids
- * @param addresses where the clients of each protocol reach the broker, by {@link
- *     ProtocolProvider#id}, resolved
+ * The names and addresses by which clients know a broker.
+ * @param cluster the cluster name; also a routable topic name
+ * @param name the broker name; also a routable topic name
+ * @param region the MSG_REGION reported to producers
+ * @param address the resolved advertised address; part of message ids
+ * @param addresses the resolved address for the clients of each protocol, by {@link ProtocolProvider#id}
  */
 public record BrokerIdentity(
     String cluster,
@@ -26,24 +24,32 @@ public record BrokerIdentity(
     addresses = Map.copyOf(addresses);
   }
 
-  /** A broker of which only the advertised address is known. */
+  /**
+   * Creates an identity without per-protocol addresses.
+   */
   public BrokerIdentity(String cluster, String name, String region, InetSocketAddress address) {
     this(cluster, name, region, address, Map.of());
   }
 
-  /** Where clients of the protocol reach the broker; empty if it does not speak to them. */
+  /**
+   * Returns the address for clients of the protocol, or empty if the broker does not serve the protocol.
+   */
   public Optional<InetSocketAddress> address(String protocol) {
     return Optional.ofNullable(addresses.get(protocol));
   }
 
-  /** The same with another address for the clients of one protocol. */
+  /**
+   * Returns a copy with a different address for one protocol.
+   */
   public BrokerIdentity with(String protocol, InetSocketAddress resolved) {
     Map<String, InetSocketAddress> changed = new HashMap<>(addresses);
     changed.put(protocol, resolved);
     return new BrokerIdentity(cluster, name, region, address, changed);
   }
 
-  /** The same under another advertised address. */
+  /**
+   * Returns a copy with a different advertised address.
+   */
   public BrokerIdentity at(InetSocketAddress advertised) {
     return new BrokerIdentity(cluster, name, region, advertised, addresses);
   }

@@ -4,20 +4,17 @@ import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 
 /**
- * The door to the broker. Thread-safe.
- *
- * <p>Methods that return a stage never block: they may be called on an event loop; a stage
- * completes exceptionally with a {@link BrokerException}. All others may block for I/O and throw
- * {@link BrokerException}: call them on virtual threads.
+ * The entry point through which protocols call the broker. Thread-safe. <p>Methods that return a stage never block and may be called on an event loop; a stage fails with a {@link BrokerException}. All other methods may block for I/O and throw {@link BrokerException}, so call them on virtual threads.
  */
 public interface BrokerServices {
 
-  /** Who this broker is. */
+  /**
+   * Returns the names and addresses of this broker.
+   */
   BrokerIdentity identity();
 
   /**
-   * Whether there is no broker behind this door, only somebody who knows where topics are: clients
-   * are told, and neither register nor have messages here.
+   * Whether these services belong to a name server without a broker. Clients can look up routes here, but cannot register, send or consume.
    */
   default boolean isNameServer() {
     return false;
@@ -26,7 +23,9 @@ public interface BrokerServices {
   /** Topics and routes. */
   TopicServices topics();
 
-  /** Sending, giving back, replying, ending transactions. */
+  /**
+   * Sending, sending back, replying and ending transactions.
+   */
   SendServices sending();
 
   /** Pulling and queue locks. */
@@ -35,7 +34,9 @@ public interface BrokerServices {
   /** Clients, groups and their membership. */
   GroupServices groups();
 
-  /** Consumer offsets, queue bounds and look-ups. */
+  /**
+   * Consumer offsets, queue bounds and message lookups.
+   */
   OffsetServices offsets();
 
   /** Tasks, state and commits of stream applications. */
@@ -46,23 +47,23 @@ public interface BrokerServices {
         "Ask a broker that a route names.");
   }
 
-  /** What operators see and do. */
+  /**
+   * Monitoring and administration.
+   */
   Operations operations();
 
-  /** Who may do what. */
+  /**
+   * Users and permissions.
+   */
   Authority authority();
 
   /**
-   * The same services for one caller: every call asks whether the caller may do that to the thing
-   * that it is really about, and is refused with {@link ErrorCode#NO_PERMISSION} if not. Rights are
-   * those of the moment of the call. Where nobody is asked who they are, these services themselves.
-   *
-   * <p>Cheap to make and to keep: one for each user of a connection will do.
+   * Returns these services for one caller. Every call checks the caller's current permissions on the resource that the call actually affects, and fails with {@link ErrorCode#NO_PERMISSION} if the permission is missing. Returns this instance if authentication is disabled. <p>The result is cheap to create and to keep; one instance per user of a connection is enough.
    */
   default BrokerServices as(Caller caller) {
     if (authority().enforced()) {
       throw new UnsupportedOperationException(
-          getClass().getName() + " asks for rights and cannot ask for those of a caller");
+          getClass().getName() + " enforces permissions but does not implement per-caller services");
     }
     return this;
   }

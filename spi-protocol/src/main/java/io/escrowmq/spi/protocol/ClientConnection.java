@@ -5,42 +5,45 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A live connection of a client, implemented by the protocol. Identity is by instance. Thread-safe;
- * no method blocks.
+ * A client's connection, implemented by the protocol. Compared by identity. Thread-safe and non-blocking.
  */
 public interface ClientConnection {
 
-  /** Unique text for logs. */
+  /**
+   * Returns a unique id for logs.
+   */
   String id();
 
-  /** The peer. */
+  /**
+   * Returns the client's address.
+   */
   InetSocketAddress remoteAddress();
 
-  /** What the client is written with, for operators: {@link ClientSoftware#text}. */
+  /**
+   * Describes the client's software for operators; see {@link ClientSoftware#text}.
+   */
   String clientDescription();
 
   /**
-   * Which of the broker's names the client reached, where it has several: a client has one
-   * connection to each.
+   * Returns the broker name that the client connected to, if the broker has several names. A client has one connection per name.
    */
   default String brokerName() {
     return "";
   }
 
-  /** False once the connection is closed. */
+  /**
+   * Whether the connection is still open.
+   */
   boolean isOpen();
 
   /**
-   * Sends a request of the server to this client.
-   *
-   * @return true if it was handed to a connection that was open and not over its outbound limit;
-   *     false if the client certainly did not get it
+   * Sends a server-initiated request to this client.
+   * @return true if the request was passed to a connection that was open and within its outbound limit; false if the client certainly did not receive the request
    */
   boolean push(ServerPush push);
 
   /**
-   * Whose connection this is, by the last request that was let in; empty where nobody is asked. The
-   * broker sends a user only what it may see.
+   * Returns the caller of the last authenticated request on this connection, or empty if authentication is disabled. The broker pushes only data that this caller may see.
    */
   default Optional<Caller> caller() {
     return Optional.empty();

@@ -3,22 +3,23 @@ package io.escrowmq.spi.protocol;
 import java.util.Optional;
 
 /**
- * What a client is written with, as it says itself, for operators.
- *
- * @param protocol name of the protocol, without a comma
- * @param language of the client, for example {@code JAVA}; {@link #UNKNOWN} if it does not say
- * @param version of the client's library; {@link #UNKNOWN} if it does not say
+ * The software that a client reports, shown to operators.
+ * @param protocol the protocol name, without a comma
+ * @param language the client's language, for example {@code JAVA}; {@link #UNKNOWN} if not reported
+ * @param version the version of the client library; {@link #UNKNOWN} if not reported
  */
 public record ClientSoftware(String protocol, String language, String version) {
 
-  /** In place of what a client does not say. */
+  /**
+   * The placeholder for a value that the client does not report.
+   */
   public static final String UNKNOWN = "unknown";
 
   private static final String VERSION = ", version ";
   private static final String LANGUAGE = ", ";
 
   /**
-   * Out of what {@link ClientConnection#clientDescription} says; empty if that has another form.
+   * Parses a {@link ClientConnection#clientDescription}. Returns empty if the text has another format.
    */
   public static Optional<ClientSoftware> parse(String description) {
     int language = description.indexOf(LANGUAGE);
@@ -32,7 +33,9 @@ public record ClientSoftware(String protocol, String language, String version) {
                 description.substring(version + VERSION.length())));
   }
 
-  /** All in one line, for {@link ClientConnection#clientDescription}. */
+  /**
+   * Returns the one-line form for {@link ClientConnection#clientDescription}.
+   */
   public String text() {
     return protocol + LANGUAGE + language + VERSION + version;
   }

@@ -9,24 +9,28 @@ import java.util.concurrent.CompletionStage;
 public interface ConsumeServices {
 
   /**
-   * Reads, or waits until there is something to read. May block for I/O before it returns (call it
-   * on a virtual thread); the waiting itself holds no thread. The stage may complete on any thread.
+   * Reads messages, or waits until messages are available. May block for I/O before returning, so call this method on a virtual thread; the wait itself occupies no thread. The stage may complete on any thread.
    */
   CompletionStage<PullAnswer> pull(PullRequest request);
 
   /**
-   * Locks queues for one client of a group, or renews its locks. A lock lasts 60 s.
-   *
-   * @return the queues that this client has locked now
+   * Locks queues for one client of a group, or renews the client's locks. A lock lasts 60 s.
+   * @return the queues that the client has locked after this call
    */
   Set<QueueId> lock(String consumerGroup, String clientId, Collection<QueueId> queues);
 
-  /** Gives locks back. Queues locked by others stay as they are. */
+  /**
+   * Releases locks. Queues locked by other clients are not affected.
+   */
   void unlock(String consumerGroup, String clientId, Collection<QueueId> queues);
 
-  /** Consumption without owning queues, with an acknowledgement for each message. */
+  /**
+   * Consumption without queue ownership, with an acknowledgement for each message.
+   */
   PopServices popping();
 
-  /** Order among members that take queues over from each other. */
+  /**
+   * Coordination of the members that take over queues from each other.
+   */
   QueueHandover handover();
 }

@@ -4,29 +4,37 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 
 /**
- * One hand-over of one message to a consumer, as the consumer names it later.
- *
- * @param queue where the message is
- * @param offset its offset there
- * @param popTimeMs when it was handed over, milliseconds since the epoch, as the answer said
- * @param generation the number of the hand-over, as the answer said. Together with the time it is
- *     different for every hand-over, so that a word about an older one changes nothing
+ * Identifies one delivery of one message in a consumer's later requests.
+ * @param queue the message's queue
+ * @param offset the message's offset in the queue
+ * @param popTimeMs the delivery time from the pop response, in milliseconds since the epoch
+ * @param generation the delivery number from the pop response. Generation and time together are unique per delivery, so a request about an older delivery has no effect
  */
 public record Delivery(QueueId queue, long offset, long popTimeMs, int generation) {
 
-  /** Of a message that a pop has given with this lease. */
+  /**
+   * Returns the delivery of a message that a pop returned with this lease.
+   */
   public static Delivery of(Message message, PopLease lease) {
     return new Delivery(
         message.queueId(), message.queueOffset(), lease.popTimeMs(), lease.generation());
   }
 
-  /** What became of a word about a delivery. */
+  /**
+   * The result of a request about a delivery.
+   */
   public enum Outcome {
-    /** Done, now or by an earlier word. */
+    /**
+     * The request, or an earlier one, has taken effect.
+     */
     DONE,
-    /** The message was handed over again since, or is about to be; nothing changed. */
+    /**
+     * The message has since been redelivered or is about to be; nothing changed.
+     */
     STALE,
-    /** The group was never given a message at this offset; nothing changed. */
+    /**
+     * No message at this offset was ever delivered to the group; nothing changed.
+     */
     UNKNOWN
   }
 }

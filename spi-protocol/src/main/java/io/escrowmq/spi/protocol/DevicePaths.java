@@ -12,28 +12,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Devices name messages by paths. The first level of {@code plant/7/temp} is the topic, and the
- * rest is the tag. Filters have {@code +} for one level and {@code #} for all that follow (source:
- * OASIS MQTT 5.0, section 4.7). Stateless.
+ * Maps the paths that devices use to topics and tags. The first level of {@code plant/7/temp} is the topic, and the rest is the tag. In filters, {@code +} matches one level and {@code #} matches all remaining levels (source: OASIS MQTT 5.0, section 4.7). Stateless.
  */
 public final class DevicePaths {
 
-  /** Longest path or filter, as UTF-8. */
+  /**
+   * The maximum length of a path or filter, in UTF-8 bytes.
+   */
   public static final int MOST_BYTES = 1_000;
 
-  /** Most levels of a path or filter. */
+  /**
+   * The maximum number of levels in a path or filter.
+   */
   public static final int MOST_LEVELS = 16;
 
-  /** The {@link Subscription#expressionType} whose expression is a filter of paths. */
+  /**
+   * The {@link Subscription#expressionType} whose expression is a path filter.
+   */
   public static final String FILTER_TYPE = "MQTT";
 
-  /** In a filter: one level. */
+  /**
+   * The wildcard for a single level.
+   */
   public static final String ONE = "+";
 
-  /** At the end of a filter: any number of levels, also none. */
+  /**
+   * The wildcard for zero or more levels, at the end of a filter.
+   */
   public static final String ALL = "#";
 
-  /** Neither topics nor tags can be empty. No path has these, so they can stand for that. */
+  /**
+   * Topics and tags cannot be empty. These placeholders for an empty level cannot result from any other path.
+   */
   private static final String EMPTY_TOPIC = "%00";
 
   private static final String EMPTY_TAG = "+";
@@ -43,9 +53,8 @@ public final class DevicePaths {
   private DevicePaths() {}
 
   /**
-   * Refuses what no message can be called.
-   *
-   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER}
+   * Validates a path.
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the path is invalid
    */
   public static void checkPath(String path) {
     check("path", path);
@@ -55,9 +64,8 @@ public final class DevicePaths {
   }
 
   /**
-   * Refuses what is no filter.
-   *
-   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER}
+   * Validates a filter.
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the filter is invalid
    */
   public static void checkFilter(String filter) {
     check("filter", filter);
@@ -95,25 +103,33 @@ public final class DevicePaths {
     }
   }
 
-  /** False for characters for which clients may close their connection (MQTT 5.0, 1.5.4). */
+  /**
+   * Returns false for the characters on which clients may close their connection (MQTT 5.0, 1.5.4).
+   */
   public static boolean isPrintable(int codePoint) {
     boolean noCharacter =
         (codePoint & 0xFFFE) == 0xFFFE || (codePoint >= 0xFDD0 && codePoint <= 0xFDEF);
     return !Character.isISOControl(codePoint) && !noCharacter;
   }
 
-  /** The levels of a path or filter; at least one, and each may be empty. */
+  /**
+   * Splits a path or filter into levels. There is at least one level, and a level may be empty.
+   */
   public static List<String> levels(String path) {
     return Arrays.asList(path.split("/", -1));
   }
 
-  /** The topic of a path, or of a filter whose first level is no wildcard. */
+  /**
+   * Returns the topic of a path, or of a filter whose first level is not a wildcard.
+   */
   public static String topicOf(String path) {
     int slash = path.indexOf('/');
     return name(slash < 0 ? path : path.substring(0, slash));
   }
 
-  /** A level as the name of a topic or group: what names lack becomes {@code %2E} and the like. */
+  /**
+   * Converts a level to a topic or group name. Characters that names do not allow are percent-encoded, for example as {@code %2E}.
+   */
   public static String name(String level) {
     if (level.isEmpty()) {
       return EMPTY_TOPIC;
@@ -129,7 +145,9 @@ public final class DevicePaths {
     return name.toString();
   }
 
-  /** The tag of a path; empty if it has one level. */
+  /**
+   * Returns the tag of a path, which is empty if the path has only one level.
+   */
   public static String tagOf(String path) {
     int slash = path.indexOf('/');
     if (slash < 0) {
@@ -138,7 +156,9 @@ public final class DevicePaths {
     return slash == path.length() - 1 ? EMPTY_TAG : path.substring(slash + 1);
   }
 
-  /** The first level that stands for a topic; empty if there is none, as for retry topics. */
+  /**
+   * Returns the first path level that maps to a topic, or empty if there is none, as for retry topics.
+   */
   public static Optional<String> levelOf(String topic) {
     if (topic.equals(EMPTY_TOPIC)) {
       return Optional.of("");
@@ -153,10 +173,8 @@ public final class DevicePaths {
   }
 
   /**
-   * The path of a message. What other protocols allow in a tag and paths do not becomes {@code %2B}
-   * and the like.
-   *
-   * @param level as {@link #levelOf} gives it
+   * Builds the path of a message. Characters that other protocols allow in a tag but paths do not are percent-encoded, for example as {@code %2B}.
+   * @param level the result of {@link #levelOf}
    * @param tag empty for none
    */
   public static String pathOf(String level, String tag) {
@@ -176,7 +194,9 @@ public final class DevicePaths {
     return path.toString();
   }
 
-  /** The path of a stored message; empty if devices have no name for its topic. */
+  /**
+   * Returns the path of a stored message, or empty if no path maps to the message's topic.
+   */
   public static Optional<String> pathOf(Message message) {
     return levelOf(message.topic()).map(level -> pathOf(level, message.tags().orElse("")));
   }
@@ -185,7 +205,9 @@ public final class DevicePaths {
     return codePoint != '+' && codePoint != '#' && isPrintable(codePoint);
   }
 
-  /** Whether a filter wants a path. A wildcard at the beginning wants none that begins with $. */
+  /**
+   * Whether a filter matches a path. A leading wildcard does not match paths that start with $.
+   */
   public static boolean matches(String filter, String path) {
     if (path.startsWith("$") && isAboutAllTopics(filter)) {
       return false;
@@ -209,14 +231,18 @@ public final class DevicePaths {
     return filter.startsWith(ONE) || filter.startsWith(ALL);
   }
 
-  /** What a filter has before its first wildcard, the slash included. */
+  /**
+   * Returns the part of a filter before the first wildcard, including the slash.
+   */
   public static String literalOf(String filter) {
     int one = filter.indexOf(ONE);
     int wildcard = one >= 0 ? one : filter.indexOf(ALL);
     return wildcard < 0 ? filter : filter.substring(0, wildcard);
   }
 
-  /** What rights on a path are about: its topic, followed by the other levels. */
+  /**
+   * Returns the resource on which permissions for a path are checked: the topic, followed by the other levels.
+   */
   public static Resource resourceOf(String path) {
     int slash = path.indexOf('/');
     return new Resource(

@@ -4,17 +4,20 @@ import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import java.util.Optional;
 
 /**
- * Where a listener is, seen from the broker of devices. A server or cluster has one such broker.
- *
- * @param here present if that broker is behind this listener
- * @param cluster present if the server is one of several
+ * How a listener reaches the device broker. A server or cluster has exactly one device broker.
+ * @param here present if this listener serves the device broker
+ * @param cluster present if the server is part of a cluster
  */
 public record DevicePlace(Optional<DeviceServices> here, Optional<DeviceCluster> cluster) {
 
-  /** For a listener that has nothing to do with it. */
+  /**
+   * The value for a listener that is unrelated to devices.
+   */
   public static final DevicePlace NOWHERE = new DevicePlace(Optional.empty(), Optional.empty());
 
-  /** For the only broker of a server that stands alone. */
+  /**
+   * Returns the value for the only broker of a standalone server.
+   */
   public static DevicePlace alone(DeviceServices services) {
     return new DevicePlace(Optional.of(services), Optional.empty());
   }

@@ -5,11 +5,10 @@ import io.escrowmq.spi.storage.Mutation;
 import java.util.List;
 
 /**
- * A message of a device on its way in.
- *
- * @param request its topic and tag are those of a path, see {@link DevicePaths}
- * @param retain whether it becomes the retained message of its path; one without a body deletes it
- * @param rows what is written with it, as for {@link DeviceRows#write}
+ * A message that a device publishes.
+ * @param request the message, whose topic and tag are derived from a path; see {@link DevicePaths}
+ * @param retain whether the message becomes the retained message of its path; an empty body deletes the retained message
+ * @param rows the changes to write atomically with the message, as for {@link DeviceRows#write}
  */
 public record DeviceSend(SendRequest request, boolean retain, List<Mutation> rows) {
 

@@ -10,42 +10,43 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The broker as protocols for devices use it. Thread-safe. Stages fail with a {@link
- * BrokerException}.
- *
- * <p>One read serves the subscribers of many users, so only publishing asks for a right here.
- * Whoever hands a message to a device asks {@code PathRights} first.
+ * The broker services for device protocols. Thread-safe. Stages fail with a {@link BrokerException}. <p>One read serves the subscribers of many users, so only publishing checks permissions here. A protocol must check {@code PathRights} before delivering a message to a device.
  */
 public interface DeviceServices {
 
-  /** The usual services, with all queues whatever names the broker has; for nobody yet. */
+  /**
+   * Returns the general broker services, covering all queues under all names of the broker and not yet bound to a caller.
+   */
   BrokerServices broker();
 
   /**
-   * Stores a message and changes rows, all or nothing. Never blocks. The caller needs {@code Pub}
-   * on the message's path. Without an ordering key, the path chooses the queue.
-   *
+   * Stores a message and changes rows atomically. Never blocks. The caller needs {@code Pub} on the message's path. Without an ordering key, the path determines the queue.
    * @return false if a precondition among the rows failed
    */
   CompletionStage<Boolean> publish(Caller caller, DeviceSend send);
 
-  /** The same without rows, and once for each key: see {@link SendServices#sendOnce}. */
+  /**
+   * Like {@link #publish} without rows, but stores the message only once per key; see {@link SendServices#sendOnce}.
+   */
   CompletionStage<SendServices.SentOnce> publishOnce(
       Caller caller, SendRequest request, SendServices.SendKey key);
 
   /**
-   * Gives messages back to their group at once. No right is asked: the member that popped them may
-   * have lost its own since. Never blocks.
+   * Returns messages to their group for immediate redelivery. Checks no permission, because the member that popped the messages may have lost its permission since. Never blocks.
    */
   default CompletionStage<List<Delivery.Outcome>> giveBack(
       String consumerGroup, List<Delivery> deliveries) {
     return broker().consuming().popping().leases().hold(consumerGroup, deliveries, 0);
   }
 
-  /** Queues, without a group. */
+  /**
+   * Direct access to queues, without a consumer group.
+   */
   DeviceLog log();
 
-  /** False while a topic lacks the read permission: devices get nothing of it. From memory. */
+  /**
+   * Whether the topic has the read permission, without which devices receive none of its messages. Served from memory.
+   */
   boolean isReadable(String topic);
 
   /** The protocol's own state. */
@@ -54,6 +55,8 @@ public interface DeviceServices {
   /** The last retained message of each path. */
   RetainedMessages retained();
 
-  /** Shows sessions to operators, until the registration is closed. */
+  /**
+   * Makes sessions visible to operators until the registration is closed.
+   */
   Registration show(DeviceSessions sessions);
 }

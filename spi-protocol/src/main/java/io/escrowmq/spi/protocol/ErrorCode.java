@@ -1,6 +1,8 @@
 package io.escrowmq.spi.protocol;
 
-/** Why the broker refused; each protocol maps these to its own codes. */
+/**
+ * The reason why the broker rejected a request. Each protocol maps these codes to its own.
+ */
 public enum ErrorCode {
   TOPIC_NOT_FOUND(Kind.USER),
   GROUP_NOT_FOUND(Kind.USER),
@@ -15,20 +17,29 @@ public enum ErrorCode {
   CONSUMER_NOT_ONLINE(Kind.USER),
   TRANSACTION_DUPLICATE(Kind.USER),
   TRANSACTION_NOT_FOUND(Kind.USER),
-  /** Nothing can be added to it any more. */
+  /**
+   * The transaction is decided and accepts no more messages.
+   */
   TRANSACTION_DECIDED(Kind.USER),
-  /** Too much in flight; nothing happened. */
+  /**
+   * Too many requests are in flight; nothing changed.
+   */
   OVERLOADED(Kind.RETRIABLE),
-  /** The group has had what its limit allows; nothing happened. */
+  /**
+   * The group has reached its rate limit; nothing changed.
+   */
   THROTTLED(Kind.RETRIABLE),
-  /** No disk space; nothing happened. */
+  /**
+   * The disk is full; nothing changed.
+   */
   STORE_FULL(Kind.RETRIABLE),
   /**
-   * The store is read-only or failed; the outcome of the request is unknown unless the text says
-   * so.
+   * The store is read-only or has failed. The outcome of the request is unknown unless the message states otherwise.
    */
   STORE_UNAVAILABLE(Kind.FATAL),
-  /** Starting or shutting down. */
+  /**
+   * The broker is starting or shutting down.
+   */
   NOT_SERVING(Kind.RETRIABLE),
   ADDRESS_IN_USE(Kind.FATAL),
   INTERNAL(Kind.FATAL);
@@ -39,12 +50,16 @@ public enum ErrorCode {
     this.kind = kind;
   }
 
-  /** Who has to act. */
+  /**
+   * Returns the category of the error.
+   */
   public Kind kind() {
     return kind;
   }
 
-  /** Who has to act. */
+  /**
+   * The category of an error, which determines the required reaction.
+   */
   public enum Kind {
     /** Fix the request. */
     USER,

@@ -4,41 +4,37 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How much went through each topic and to each group since the broker started. Answered from
- * memory; thread-safe.
+ * Traffic statistics for each topic and group since the broker started. Served from memory; thread-safe.
  */
 public interface Flow {
 
   /**
-   * How much there was lately.
-   *
-   * @param consumerGroup empty text for {@link Kind#SENT}
-   * @return empty if there was nothing in the last day
+   * Returns the recent traffic.
+   * @param consumerGroup an empty string for {@link Kind#SENT}
+   * @return empty if there was no traffic in the last day
    */
   Optional<Volume> of(Kind kind, String topic, String consumerGroup);
 
-  /** Everything since the broker started; empty if this broker does not count it. */
+  /**
+   * Returns the totals since the broker started, or empty if this broker does not count them.
+   */
   default Optional<Totals> totals() {
     return Optional.empty();
   }
 
   /**
-   * What went through since the broker started.
-   *
-   * @param sent messages accepted, also those that are held for now
-   * @param pulled messages handed to groups, each time
-   * @param acknowledged how long it took from a message's arrival until it was stored as safely as
-   *     its sender is told
+   * The traffic totals since the broker started.
+   * @param sent the accepted messages, including those that are still held
+   * @param pulled the deliveries to groups, including redeliveries
+   * @param acknowledged the latency from a message's arrival until the message was stored with the durability promised to the sender
    */
   record Totals(long sent, long pulled, Times acknowledged) {}
 
   /**
-   * How long something took, as a histogram.
-   *
-   * @param upperBoundsUs inclusive upper bounds of the buckets but the last, which has none, in
-   *     microseconds
-   * @param counts how often it took so long, one more than bounds
-   * @param sumUs all times together, in microseconds
+   * A latency histogram.
+   * @param upperBoundsUs the inclusive upper bounds of the buckets in microseconds; the last bucket is unbounded
+   * @param counts the count of each bucket; one more element than there are bounds
+   * @param sumUs the sum of all samples in microseconds
    */
   record Times(List<Long> upperBoundsUs, List<Long> counts, long sumUs) {
     public Times {
@@ -47,32 +43,45 @@ public interface Flow {
     }
   }
 
-  /** What is counted. */
+  /**
+   * The kind of traffic.
+   */
   enum Kind {
-    /** Messages accepted for a topic, also those that are held for now. */
+    /**
+     * Messages accepted for a topic, including those that are still held.
+     */
     SENT,
-    /** Messages of a topic handed to a group. */
+    /**
+     * Messages of a topic that were delivered to a group.
+     */
     PULLED,
-    /** Messages of a topic that a group gave back for another attempt. */
+    /**
+     * Messages of a topic that a group sent back for a retry.
+     */
     GIVEN_BACK
   }
 
-  /** What there was in the last minute, hour and day. */
+  /**
+   * The traffic of the last minute, hour and day.
+   */
   record Volume(Window minute, Window hour, Window day) {}
 
   /**
-   * A time that ends now.
-   *
-   * @param seconds its length, shorter than its name says where counting began later
+   * The traffic in a time window that ends at the present.
+   * @param seconds the window's length, which is shorter than its nominal length if counting began later
    */
   record Window(long messages, long bytes, double seconds) {
 
-    /** Messages per second; 0 for no time at all. */
+    /**
+     * Returns the messages per second, or 0 if the window has no length.
+     */
     public double messagesPerSecond() {
       return seconds <= 0 ? 0 : messages / seconds;
     }
 
-    /** Bytes per second; 0 for no time at all. */
+    /**
+     * Returns the bytes per second, or 0 if the window has no length.
+     */
     public double bytesPerSecond() {
       return seconds <= 0 ? 0 : bytes / seconds;
     }

@@ -3,20 +3,16 @@ package io.escrowmq.spi.protocol;
 import java.util.Map;
 
 /**
- * A consumer group as operators configure it.
- *
- * @param consumes false: pulls of the group are refused
- * @param broadcasts false: a member that wants every message for itself is refused
- * @param ordered true if members consume queue by queue, in order; told to clients, not enforced
- * @param notifies whether members hear at once that others came or went; else they find out when
- *     they rebalance, every 20 s
- * @param retryQueues queues of the retry topic
- * @param maxRetries attempts after the first before a message goes to the dead letters; counts
- *     where the client gives no limit of its own
- * @param attributes names without sign
- * @param others settings that a protocol's tools set and read back but this broker does not act on,
- *     by the tools' own names
- * @param retryPolicy how long a message that was given back waits
+ * The configuration of a consumer group.
+ * @param consumes if false, the group's pulls are rejected
+ * @param broadcasts if false, members in broadcast mode are rejected
+ * @param ordered whether members consume each queue in order; reported to clients but not enforced
+ * @param notifies whether members are notified of membership changes immediately; otherwise they notice at their next rebalance, every 20 s
+ * @param retryQueues the number of queues of the retry topic
+ * @param maxRetries the number of retries before a message becomes a dead letter; applies if the client sets no limit of its own
+ * @param attributes the attributes, with names that have no leading sign
+ * @param others settings that a protocol's tools set and read back but that this broker ignores, under the tools' own names
+ * @param retryPolicy the backoff for a message that was sent back
  */
 public record GroupConfig(
     String name,
@@ -35,7 +31,9 @@ public record GroupConfig(
     others = Map.copyOf(others);
   }
 
-  /** A group that may do everything. */
+  /**
+   * Returns the configuration of a group without restrictions.
+   */
   public static GroupConfig of(String name, int maxRetries) {
     return new GroupConfig(
         name, true, true, false, true, 1, maxRetries, Map.of(), Map.of(), RetryPolicy.LEVELS);

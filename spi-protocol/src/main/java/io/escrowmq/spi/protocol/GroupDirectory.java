@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Groups as operators see and manage them. Blocking, thread-safe. */
+/**
+ * Administration of groups. Blocking and thread-safe.
+ */
 public interface GroupDirectory {
 
   /** All consumer groups, in name order. */
@@ -15,24 +17,25 @@ public interface GroupDirectory {
   Optional<GroupConfig> find(String consumerGroup);
 
   /**
-   * Creates or changes a consumer group, with its retry topic.
-   *
+   * Creates or updates a consumer group and its retry topic.
    * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} for an illegal name or number
    */
   void createOrUpdate(GroupConfig group);
 
   /**
-   * Removes a consumer group with its retry and dead-letter topics. Nothing happens if there is
-   * none. A client that still consumes in it creates it again where auto-creation is on.
-   *
-   * @param withOffsets also forget how far it was
+   * Deletes a consumer group with its retry and dead-letter topics. Does nothing if the group does not exist. If auto-creation is enabled, a client that is still consuming recreates the group.
+   * @param withOffsets whether to delete the group's offsets too
    */
   void delete(String consumerGroup, boolean withOffsets);
 
-  /** Live members of a consumer group, in no order. */
+  /**
+   * Returns the live members of a consumer group, in no particular order.
+   */
   List<Consumer> consumers(String consumerGroup);
 
-  /** Consumer groups that subscribe to the topic or have an offset there, in name order. */
+  /**
+   * Returns the consumer groups that subscribe to the topic or have an offset in it, in name order.
+   */
   default List<String> consuming(String topic) {
     Map<String, Map<QueueId, Long>> offsets = progress().ofTopic(topic);
     return list().stream()
@@ -45,13 +48,19 @@ public interface GroupDirectory {
         .toList();
   }
 
-  /** Live producers by group, in name order; groups without any are absent. */
+  /**
+   * Returns the live producers by group, in name order. Groups without producers are omitted.
+   */
   Map<String, List<Producer>> producers();
 
-  /** How far the groups are. */
+  /**
+   * The offsets of the groups.
+   */
   GroupProgress progress();
 
-  /** Which topics they may not read. */
+  /**
+   * The topics that groups are forbidden to read.
+   */
   ReadRules readRules();
 
   /** A member of a consumer group. */

@@ -6,17 +6,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** How far consumer groups are, as operators see it. Blocking, thread-safe. */
+/**
+ * Administration of consumer group offsets. Blocking and thread-safe.
+ */
 public interface GroupProgress {
 
-  /** How far a consumer group is, for every queue where it has an offset. */
+  /**
+   * Returns a consumer group's committed offsets.
+   */
   Map<QueueId, Long> of(String consumerGroup);
 
-  /** How far every consumer group is; one look at the store. In name order. */
+  /**
+   * Returns the committed offsets of all consumer groups, in name order, from one scan of the store.
+   */
   Map<String, Map<QueueId, Long>> all();
 
   /**
-   * How far consumer groups are in the queues of a topic; without those that have no offset there.
+   * Returns the committed offsets in the queues of a topic, by group. Groups without an offset in the topic are omitted.
    */
   default Map<String, Map<QueueId, Long>> ofTopic(String topic) {
     Map<String, Map<QueueId, Long>> found = new TreeMap<>();
@@ -32,48 +38,45 @@ public interface GroupProgress {
   }
 
   /**
-   * Where a consumer group is in every queue that can be read of these topics. Topics that do not
-   * exist are left out.
+   * Returns a consumer group's position in every readable queue of these topics. Topics that do not exist are omitted.
    */
   default Map<QueueId, Place> places(String consumerGroup, Set<String> topics) {
-    throw new UnsupportedOperationException("this server does not say where groups are");
+    throw new UnsupportedOperationException("this server does not report the positions of groups");
   }
 
   /**
-   * Where a group is in a queue.
-   *
-   * @param offset of its next message; the first one that is there if it has committed nothing, or
-   *     if what comes next was deleted
-   * @param maxOffset of the next message that comes
-   * @param consumedUntilMs store time of the last message that it consumed; 0 if that is gone or
-   *     there was none
+   * A group's position in a queue.
+   * @param offset the offset of the group's next message; the first available offset if the group has committed nothing or its next message was deleted
+   * @param maxOffset the offset that the next appended message will get
+   * @param consumedUntilMs the store time of the last consumed message; 0 if that message was deleted or there was none
    */
   record Place(long offset, long maxOffset, long consumedUntilMs) {
 
-    /** Messages that it has yet to consume. */
+    /**
+     * Returns the lag in messages.
+     */
     public long behind() {
       return Math.max(0, maxOffset - offset);
     }
   }
 
   /**
-   * Moves a consumer group, in one write however many queues it is. Members that pull by a count of
-   * their own, such as lite pull consumers, go on there with their next pull.
+   * Resets a consumer group's offsets in one write, regardless of the number of queues. Members that track their own offsets, such as lite pull consumers, continue from the new offsets with their next pull.
    */
   default void move(String consumerGroup, Map<QueueId, Long> offsets) {
     throw new UnsupportedOperationException("groups cannot be moved here");
   }
 
-  /** Messages that were given back and wait for their next attempt, by group; none is absent. */
+  /**
+   * Returns, by group, the number of messages that were sent back and are waiting for a retry. Groups without such messages are omitted.
+   */
   default Map<String, Long> waitingForRetry() {
     return Map.of();
   }
 
   /**
-   * Tells the members that are online that the group was moved: they would go on where they are and
-   * overwrite it. Stores nothing.
-   *
-   * @param offsets of queues of the topic
+   * Notifies the online members that the group's offsets were reset; otherwise the members would continue from their own positions and overwrite the offsets. Stores nothing.
+   * @param offsets the new offsets in the queues of the topic
    */
   void announce(String consumerGroup, String topic, Map<QueueId, Long> offsets);
 }

@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a client says about itself.
- *
- * @param producerGroups groups it produces for
- * @param consumers groups it consumes for
+ * The registration data in a client's heartbeat.
+ * @param producerGroups the client's producer groups
+ * @param consumers the client's consumer group memberships
  */
 public record Heartbeat(String clientId, Set<String> producerGroups, List<Consumer> consumers) {
 
@@ -16,19 +15,25 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
     consumers = List.copyOf(consumers);
   }
 
-  /** Whether members share the messages or each gets all. */
+  /**
+   * Whether the members share the messages or each member receives all messages.
+   */
   public enum MessageModel {
     CLUSTERING,
     BROADCASTING
   }
 
-  /** Who moves first. */
+  /**
+   * Whether the application pulls messages or the client pushes them to a listener.
+   */
   public enum ConsumeType {
     ACTIVELY,
     PASSIVELY
   }
 
-  /** Where a group without offsets begins. */
+  /**
+   * The start position of a group without committed offsets.
+   */
   public enum ConsumeFrom {
     LAST_OFFSET,
     FIRST_OFFSET,

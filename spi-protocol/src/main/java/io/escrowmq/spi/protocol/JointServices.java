@@ -8,71 +8,71 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Transactions of several messages: open, add, decide once. Non-blocking. Every call may be
- * repeated; a repetition is answered like the first. Refusals: {@link
- * ErrorCode#TRANSACTION_NOT_FOUND}, {@link ErrorCode#TRANSACTION_DECIDED} (nothing can be added any
- * more), {@link ErrorCode#NO_PERMISSION} (another group's), and those of a send.
+ * Multi-message transactions: open a transaction, add messages, and decide once. Non-blocking. Every call is idempotent; a repeated call gets the same response as the first. Calls fail with {@link ErrorCode#TRANSACTION_NOT_FOUND}, {@link ErrorCode#TRANSACTION_DECIDED} (no more messages can be added), {@link ErrorCode#NO_PERMISSION} (the transaction belongs to another group), or the errors of a send.
  */
 public interface JointServices {
 
-  /** Most messages in one transaction; their numbers are 0 to one less. */
+  /**
+   * The maximum number of messages in one transaction. Sequence numbers range from 0 to this value minus one.
+   */
   int MAX_MESSAGES = 1024;
 
-  /** The topic of the message that producers are asked about. Nobody sends to it. */
+  /**
+   * The topic of the placeholder message in check-backs. Clients do not send to this topic.
+   */
   String TOPIC = "EMQ_SYS_TX_JOINT";
 
-  /** Begins a transaction, or finds the one begun under this key. */
+  /**
+   * Opens a transaction, or returns the transaction already opened under this key.
+   */
   CompletionStage<Opened> open(OpenRequest request);
 
   /** Holds one more message until the decision. */
   CompletionStage<Added> add(AddRequest request);
 
-  /** Decides about all of them. */
+  /**
+   * Commits or rolls back all messages of a transaction.
+   */
   CompletionStage<Ended> end(EndRequest request);
 
-  /** How it stands. */
+  /**
+   * Returns the state of a transaction.
+   */
   CompletionStage<View> view(String transactionId, String producerGroup);
 
   /**
-   * A new transaction.
-   *
-   * @param key the producer's name for it, 1 to 255 bytes, unique within the group
-   * @param clientId id of the client or its address
-   * @param immunity time until the first question, if the producer wants another than usual
+   * A request to open a transaction.
+   * @param key the producer's name for the transaction, 1 to 255 bytes, unique within the group
+   * @param clientId the client's id or address
+   * @param immunity the time until the first check-back, if the producer overrides the default
    */
   record OpenRequest(
       String producerGroup, String key, String clientId, Optional<Duration> immunity) {}
 
   /**
    * An open transaction.
-   *
-   * @param transactionId 32 hexadecimal digits: the capability to add and to decide
-   * @param repeated true if it was open before
+   * @param transactionId 32 hexadecimal digits; the capability to add messages and to decide
+   * @param repeated true if the transaction was already open
    */
   record Opened(String transactionId, boolean repeated) {}
 
   /**
-   * A message to hold. Its properties may say when it wants to be delivered; a queue below 0 lets
-   * the broker choose, by the sharding key if it has one.
-   *
-   * @param sequence the producer's number of the message
+   * A request to hold a message. The message's properties may specify a delivery time. A negative queue lets the broker choose, by the sharding key if there is one.
+   * @param sequence the producer's sequence number of the message
    */
   record AddRequest(String transactionId, int sequence, SendRequest message) {}
 
   /**
-   * A held message.
-   *
-   * @param repeated true if it was there before
+   * The result of adding a message.
+   * @param repeated true if the message had already been added
    */
   record Added(int queue, boolean repeated) {}
 
   /**
-   * A decision.
-   *
-   * @param clientId id of the client or its address
-   * @param named for a commit, the numbers of the messages that it is about; empty: all that were
-   *     added
-   * @param fromCheck true if this answers a check-back
+   * A request to decide a transaction.
+   * @param clientId the client's id or address
+   * @param named for a commit, the sequence numbers of the messages to commit; empty for all added messages
+   * @param fromCheck true if the request answers a check-back
    */
   record EndRequest(
       String transactionId,
@@ -82,49 +82,55 @@ public interface JointServices {
       Optional<SortedSet<Integer>> named,
       boolean fromCheck) {}
 
-  /** What came of a decision. */
+  /**
+   * The result of a decision.
+   */
   sealed interface Ended {
 
-    /** This call decided, or repeated what was decided before. */
+    /**
+     * This call decided the transaction or repeated the earlier decision.
+     */
     record Decided(Decision decision, boolean repeated, List<Placed> messages) implements Ended {}
 
-    /** It was decided otherwise before; nothing changed. */
+    /**
+     * The transaction already has the opposite decision; nothing changed.
+     */
     record Conflict(Decision recorded) implements Ended {}
 
     /**
-     * It was committed before with other messages than are named now; nothing changed.
-     *
-     * @param committed their numbers, in order
+     * The transaction was already committed with a different set of messages; nothing changed.
+     * @param committed the sequence numbers of the committed messages, in order
      */
     record OtherMessages(List<Integer> committed) implements Ended {}
 
-    /** These messages were not added; nothing changed, it stays open. */
+    /**
+     * The listed messages were never added; nothing changed, and the transaction stays open.
+     */
     record Incomplete(List<Integer> missing) implements Ended {}
 
-    /** The producer said unknown; it stays open. */
+    /**
+     * The producer reported an unknown outcome; the transaction stays open.
+     */
     record StillOpen() implements Ended {}
   }
 
   /**
    * A committed message.
-   *
-   * @param queueOffset -1 if it waits for its delivery time
-   * @param visibleAtMs milliseconds since the epoch; 0 if it is visible
+   * @param queueOffset -1 if the message is waiting for its delivery time
+   * @param visibleAtMs milliseconds since the epoch; 0 if the message is already visible
    */
   record Placed(int sequence, long queueOffset, long visibleAtMs) {}
 
   /**
-   * How a transaction stands.
-   *
+   * The state of a transaction.
    * @param state OPEN, PARKED, COMMITTED or ROLLED_BACK
-   * @param messages what was added; empty once it is decided
+   * @param messages the added messages; empty once the transaction is decided
    */
   record View(String state, List<Held> messages) {}
 
   /**
    * A held message.
-   *
-   * @param deliverAtMs milliseconds since the epoch; 0 for at once
+   * @param deliverAtMs milliseconds since the epoch; 0 for immediate delivery
    */
   record Held(int sequence, String topic, int queue, long deliverAtMs) {}
 }

@@ -1,27 +1,27 @@
 package io.escrowmq.spi.protocol;
 
 /**
- * Which of a protocol's listeners is meant. Where a server is several brokers to its clients, each
- * of them has one of its own.
- *
- * @param number how many the protocol has before this one; the first is asked where topics are
- * @param broker how many brokers come before the one that it serves; negative if it serves none,
- *     and only says where topics are
- * @param anyPort whether its usual port turned out to be taken
+ * Identifies one of a protocol's listeners. If a server appears to clients as several brokers, each broker has its own listener.
+ * @param number the index of the listener within the protocol; the first listener answers route lookups
+ * @param broker the index of the broker that the listener serves; negative if the listener only answers route lookups
+ * @param anyPort whether the listener's regular port was found to be in use
  */
 public record ListenerPlace(int number, int broker, boolean anyPort) {
 
-  /** The only listener, or that of the first broker. */
+  /**
+   * The only listener, or the listener of the first broker.
+   */
   public static final ListenerPlace FIRST = new ListenerPlace(0, 0, false);
 
-  /** The listener that only says where topics are. */
+  /**
+   * The listener that only answers route lookups.
+   */
   public static final ListenerPlace FRONT = new ListenerPlace(0, -1, false);
 
   /**
-   * The port to take here.
-   *
-   * @param set for the first listener; 0 for any free one
-   * @param taken how many ports from there on belong to others
+   * Returns the port for this listener.
+   * @param set the port configured for the first listener; 0 for any free port
+   * @param taken the number of ports, starting at the configured one, that belong to other listeners
    */
   public int port(int set, int taken) {
     return anyPort || set == 0 ? 0 : set + taken;

@@ -4,8 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Small texts that tools keep at a name server, by namespace and key. Durable; blocking,
- * thread-safe.
+ * Small string values that tools store on a name server, by namespace and key. Durable, blocking and thread-safe.
  */
 public interface NamedValues {
 
@@ -17,11 +16,12 @@ public interface NamedValues {
 
   /**
    * Sets a value.
-   *
-   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if it is too long
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the value is too long
    */
   void put(String namespace, String key, String value);
 
-  /** Removes a value. Nothing happens if there is none. */
+  /**
+   * Removes a value. Does nothing if the value does not exist.
+   */
   void remove(String namespace, String key);
 }

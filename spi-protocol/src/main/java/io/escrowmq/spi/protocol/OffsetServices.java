@@ -8,43 +8,46 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Consumer offsets, queue bounds, and look-ups of messages. Blocking. */
+/**
+ * Consumer offsets, queue bounds and message lookups. Blocking.
+ */
 public interface OffsetServices {
 
   /**
-   * The group's offset for a queue. Empty if it has none and the client should apply its own
-   * starting rule; 0 for a group without offset on a queue that never lost a message, so that
-   * nothing is skipped between asking and reading.
-   *
-   * @param zeroIfYoung the client accepts the 0 described above
+   * Returns the group's committed offset for a queue. Returns empty if there is none and the client should apply its own starting rule. For a queue from which no message was ever deleted, a group without an offset gets 0, so that no message is skipped between this call and the first read.
+   * @param zeroIfYoung whether the client accepts that 0
    */
   OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfYoung);
 
-  /** Stores the group's offset. Durable on return only as far as the store's durability says. */
+  /**
+   * Stores the group's offset, with the store's configured durability.
+   */
   void commit(String consumerGroup, QueueId queue, long offset);
 
-  /** First and next offset. */
+  /**
+   * Returns the first offset and the next offset of a queue.
+   */
   QueueBounds bounds(QueueId queue);
 
   /**
-   * The offset for a time.
-   *
-   * @param upper false: first message stored at or after the time; true: last one at or before it
+   * Returns the offset for a time.
+   * @param upper if false, the first message stored at or after the time; if true, the last message stored at or before the time
    */
   long offsetAt(QueueId queue, long timeMs, boolean upper);
 
   /**
-   * Consecutive messages of a queue as owned copies, for people; as many as fit a MiB. A message
-   * that the caller may not see is there without its contents, see {@link
-   * io.escrowmq.spi.protocol.messages.Withheld}.
-   *
-   * @param limit most messages, at least 1
+   * Reads up to 1 MiB of consecutive messages as owned copies, for browsing. A message that the caller may not see is returned without its contents; see {@link io.escrowmq.spi.protocol.messages.Withheld}.
+   * @param limit the maximum number of messages, at least 1
    */
   List<Message> look(QueueId queue, long fromOffset, int limit);
 
-  /** The visible message at an address. */
+  /**
+   * Returns the visible message at a position.
+   */
   Optional<Message> at(long position);
 
-  /** Messages by key or unique id. */
+  /**
+   * Finds messages by key or unique id.
+   */
   MessageIndex.Answer find(MessageIndex.Query query);
 }

@@ -8,64 +8,86 @@ import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
-/** What operators and their tools see and do. Blocking, thread-safe. */
+/**
+ * The monitoring and administration services for operators and their tools. Blocking and thread-safe.
+ */
 public interface Operations {
 
   /** Consumer and producer groups. */
   GroupDirectory groups();
 
-  /** Texts that tools keep here. */
+  /**
+   * The values that tools store here.
+   */
   NamedValues values();
 
   /**
-   * Gauges and counters by name (kebab-case, unit last). Reads the store; what it does not give is
-   * left out.
+   * Returns gauges and counters by name (kebab-case, unit last). Reads the store, and omits the values that the store does not provide.
    */
   Map<String, Long> statistics();
 
-  /** How fast the counters of {@link #statistics()} rise, by their names. From memory. */
+  /**
+   * Returns the rates of the counters in {@link #statistics()}, by name. Served from memory.
+   */
   Map<String, Rate> rates();
 
   /**
-   * Per second, over the last 10 s, minute and 10 minutes, or since the start where that is
-   * shorter.
+   * Per-second rates over the last 10 s, minute and 10 minutes, or since startup if that is shorter.
    */
   record Rate(double tenSeconds, double minute, double tenMinutes) {}
 
-  /** What is known about transactions, and decisions by hand. */
+  /**
+   * Transaction queries and manual decisions.
+   */
   TransactionDesk transactionDesk();
 
-  /** Where single messages are, and those that died. */
+  /**
+   * Message tracing and dead letters.
+   */
   default MessageDesk messageDesk() {
-    throw new UnsupportedOperationException("this server does not follow single messages");
+    throw new UnsupportedOperationException("this server does not trace single messages");
   }
 
-  /** Sagas, and what operators do about them. */
+  /**
+   * Saga administration.
+   */
   default SagaDesk sagaDesk() {
-    throw new UnsupportedOperationException("this server plays no sagas");
+    throw new UnsupportedOperationException("this server runs no sagas");
   }
 
-  /** Stream applications, and what operators do about them. */
+  /**
+   * Stream application administration.
+   */
   default StreamDesk streamDesk() {
     throw new UnsupportedOperationException("this server runs no streams");
   }
 
-  /** Sessions of devices. */
+  /**
+   * Device session administration.
+   */
   default DeviceDesk deviceDesk() {
     throw new UnsupportedOperationException("this server has no sessions of devices");
   }
 
-  /** What operators changed. */
+  /**
+   * The record of changes made by operators.
+   */
   AuditLog auditLog();
 
-  /** How much went through topics and groups. From memory. */
+  /**
+   * Traffic statistics for topics and groups. Served from memory.
+   */
   Flow flow();
 
-  /** What the retention does to messages that were not read. */
+  /**
+   * The effect of retention on unread messages.
+   */
   default RetentionReport retention() {
     return RetentionReport.UNKNOWN;
   }
 
-  /** When the broker began to serve, milliseconds since the epoch. */
+  /**
+   * Returns the time at which the broker started serving, in milliseconds since the epoch.
+   */
   long startedAtMs();
 }

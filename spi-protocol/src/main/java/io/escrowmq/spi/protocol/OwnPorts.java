@@ -5,7 +5,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Every listener has the same options, but for ports of its own. */
+/**
+ * Gives every listener the same options, except that each listener has its own ports.
+ */
 record OwnPorts(ProtocolProvider protocol) implements ListenerRules {
 
   @Override

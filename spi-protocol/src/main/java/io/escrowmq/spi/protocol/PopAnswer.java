@@ -5,13 +5,11 @@ import io.escrowmq.spi.storage.MessageBatch;
 import java.util.List;
 
 /**
- * The answer to a pop. Must be closed after its messages were encoded.
- *
- * @param messages in offset order within each queue, saying themselves how often they were given
- *     back; bytes valid until closed
- * @param lease for all of them
- * @param rest how many more messages wait for the group, as far as was looked
- * @param sources what backs the messages' bytes
+ * The response to a pop. Must be closed after the messages have been encoded.
+ * @param messages in offset order within each queue, each carrying its own reconsume count; the bytes are valid until the response is closed
+ * @param lease the lease of all the messages
+ * @param rest the number of further messages waiting for the group, as far as the broker checked
+ * @param sources the batches that back the messages' bytes
  */
 public record PopAnswer(
     Status status, List<Message> messages, PopLease lease, long rest, List<MessageBatch> sources)
@@ -22,12 +20,18 @@ public record PopAnswer(
     sources = List.copyOf(sources);
   }
 
-  /** What a pop can find. */
+  /**
+   * The result of a pop.
+   */
   public enum Status {
     FOUND,
-    /** Nothing within the waiting time. */
+    /**
+     * No message arrived within the wait time.
+     */
     NOTHING_NEW,
-    /** Nothing now, and too many requests wait already. */
+    /**
+     * No message is available, and too many requests are already waiting.
+     */
     TOO_MANY_WAITING
   }
 

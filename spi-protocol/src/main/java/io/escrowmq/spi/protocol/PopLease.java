@@ -1,11 +1,9 @@
 package io.escrowmq.spi.protocol;
 
 /**
- * For how long a consumer has messages for itself.
- *
- * @param popTimeMs since when, milliseconds since the epoch
- * @param invisibleMs for how long, milliseconds
- * @param generation number of the hand-over; not negative, never 999, which clients of Apache
- *     RocketMQ read as a mark of their own
+ * The period for which a consumer has exclusive access to messages.
+ * @param popTimeMs the start, in milliseconds since the epoch
+ * @param invisibleMs the duration in milliseconds
+ * @param generation the delivery number; not negative and never 999, which has a special meaning to Apache RocketMQ clients
  */
 public record PopLease(long popTimeMs, long invisibleMs, int generation) {}

@@ -3,23 +3,16 @@ package io.escrowmq.spi.protocol;
 import java.util.Optional;
 
 /**
- * A consumer asks for messages that are then invisible to the other members of its group until it
- * acknowledges them or the time is over.
- *
- * @param queue queue number, {@link #ANY_QUEUE} for whichever has something
- * @param stride of {@link #ANY_QUEUE}, only these
- * @param maxMessages the client's wish; the broker's own limits apply too
- * @param invisibleMs how long the messages are for this consumer only, milliseconds; the broker's
- *     own limits apply too
- * @param waitMs how long the broker may wait for a message; 0 for not at all
- * @param fromEnd a group that has no offset yet begins with what comes from now on, else with the
- *     oldest message. A queue that never lost a message is read from its beginning either way, as
- *     {@link OffsetServices#committed} does for pulls
- * @param subscription what the group wants; empty for everything
- * @param ordered give a queue's next messages only when every earlier one is acknowledged or its
- *     time is over
- * @param attemptId names this request when it is sent again after its answer got lost: an ordered
- *     request with the id of the last one gets the same messages again. Empty for none
+ * A consumer's request for messages, which then stay invisible to the other members of the group until they are acknowledged or the lease expires.
+ * @param queue the queue number, or {@link #ANY_QUEUE} for any queue that has messages
+ * @param stride restricts {@link #ANY_QUEUE} to a subset of the queues
+ * @param maxMessages the client's limit; the broker's own limits also apply
+ * @param invisibleMs the lease duration in milliseconds; the broker's own limits also apply
+ * @param waitMs how long the broker may wait for a message; 0 for no wait
+ * @param fromEnd whether a group without an offset starts with new messages instead of the oldest message. A queue from which no message was ever deleted is read from the beginning in either case, as with {@link OffsetServices#committed} for pulls
+ * @param subscription the group's filter; empty for all messages
+ * @param ordered whether a queue's next messages are delivered only after every earlier message is acknowledged or its lease has expired
+ * @param attemptId identifies the request when it is retried after a lost response: an ordered request with the same id as the previous one gets the same messages again. Empty for none
  */
 public record PopRequest(
     ClientConnection connection,
@@ -38,11 +31,15 @@ public record PopRequest(
   /** Any queue of the topic. */
   public static final int ANY_QUEUE = -1;
 
-  /** Whether messages of this queue would do. */
+  /**
+   * Whether this request accepts messages from the queue.
+   */
   public boolean wants(int number) {
     return queue == ANY_QUEUE ? stride.has(number) : queue == number;
   }
 
-  /** Longest attempt id in characters. */
+  /**
+   * The maximum length of an attempt id in characters.
+   */
   public static final int MAX_ATTEMPT_ID_LENGTH = 255;
 }

@@ -4,65 +4,59 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Consumption without owning queues: whoever asks gets messages for a time and acknowledges each.
- * What is not acknowledged in time is given out again, and after the group's last attempt goes to
- * its dead letters. Thread-safe.
- *
- * <p>May block for I/O before a stage is returned: call on virtual threads. Waiting holds no
- * thread. Stages may complete on any thread, and only when what they tell is as durable as the
- * store is configured to be.
+ * Consumption without queue ownership: any member can lease messages, and acknowledges each one. A message that is not acknowledged in time is redelivered, and becomes a dead letter after the group's last attempt. Thread-safe. <p>Methods may block for I/O before returning a stage, so call them on virtual threads. Waiting for messages occupies no thread. Stages may complete on any thread, and only after the result has reached the store's configured durability.
  */
 public interface PopServices {
 
-  /** Messages for this consumer, or none within the waiting time. */
+  /**
+   * Leases messages to this consumer. Returns no messages if none arrives within the wait time.
+   */
   CompletionStage<PopAnswer> pop(PopRequest request);
 
   /**
-   * The consumer is done with these messages.
-   *
-   * @return one outcome per delivery, in their order
+   * Acknowledges messages.
+   * @return one outcome per delivery, in the same order
    */
   CompletionStage<List<Delivery.Outcome>> ack(String consumerGroup, List<Delivery> deliveries);
 
   /**
-   * The message becomes visible to the group after this time from now instead. A consumer that says
-   * 0 gives it back and leaves the time to the group's {@link RetryPolicy}: at once where that is
-   * {@link RetryPolicy#LEVELS}.
-   *
-   * @param invisibleMs milliseconds, not negative; the broker's own limits apply too
+   * Makes the message visible to the group after the given time, counted from this call. A time of 0 returns the message and leaves the backoff to the group's {@link RetryPolicy}; with {@link RetryPolicy#LEVELS}, the message is visible immediately.
+   * @param invisibleMs milliseconds, not negative; the broker's own limits also apply
    */
   CompletionStage<Changed> changeInvisible(
       String consumerGroup, Delivery delivery, long invisibleMs);
 
   /**
-   * Whether a pop like this would find something, waiting for it if asked to. Nothing is handed
-   * over. Behind very many messages that the filter does not want, the answer may be yes when it is
-   * not known yet: the pop that follows moves over them.
+   * Whether this pop would find messages, waiting if the request allows it. Leases nothing. If very many messages do not match the filter, the result may be true before a match is known; the following pop then skips those messages.
    */
   CompletionStage<Boolean> hasMessages(PopRequest request);
 
-  /** The messages that a pop would find, without handing them over. Never waits. */
+  /**
+   * Returns the messages that a pop would find, without leasing them. Never waits.
+   */
   CompletionStage<PopAnswer> peek(PopRequest request);
 
   /**
-   * Requests of the group that wait for messages of the topic.
-   *
-   * @param queue those that want this queue; {@link PopRequest#ANY_QUEUE} for those that want any
+   * Returns the number of the group's requests that are waiting for messages of the topic.
+   * @param queue counts the requests for this queue; {@link PopRequest#ANY_QUEUE} counts the requests for any queue
    */
   int waiting(String consumerGroup, String topic, int queue);
 
-  /** Which groups pop and which pull, by topic. */
+  /**
+   * The choice between popping and pulling, by group and topic.
+   */
   RequestModes modes();
 
-  /** What else consumers can do with messages that they have. */
+  /**
+   * Further operations on popped messages.
+   */
   default PopLeases leases() {
     throw new UnsupportedOperationException("this server does not hold messages for consumers");
   }
 
   /**
-   * What became of a change.
-   *
-   * @param lease the new one, which replaces the delivery; that of the delivery if nothing changed
+   * The result of a lease change.
+   * @param lease the new lease, which replaces the delivery; the delivery's own lease if nothing changed
    */
   record Changed(Delivery.Outcome outcome, PopLease lease) {}
 }

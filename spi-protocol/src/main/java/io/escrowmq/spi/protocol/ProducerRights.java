@@ -10,47 +10,40 @@ import io.escrowmq.spi.protocol.security.Role;
 import java.util.Optional;
 
 /**
- * Who may act as the producer of a transaction: begin it, add to it, decide it. Every protocol asks
- * here, so that a user may do the same by each of them.
+ * The permission rules for acting as the producer of a transaction: beginning it, adding to it and deciding it. Every protocol uses these rules, so that a user has the same permissions in all protocols.
  */
 public final class ProducerRights {
 
   private ProducerRights() {}
 
   /**
-   * What it takes to decide about a transaction, and to be shown it.
-   *
-   * @param topic where its message goes; {@link JointServices#TOPIC} if it has several
+   * Returns the permission required to decide or view a transaction.
+   * @param topic the destination of the message; {@link JointServices#TOPIC} for a multi-message transaction
    */
   public static Need toDecide(String topic, String producerGroup) {
-    // Nobody sends the message that stands for several: what is granted is the group.
+    // No client sends to the placeholder topic, so the permission is checked on the group.
     return topic.equals(JointServices.TOPIC)
         ? ofSeveral(producerGroup)
         : new Need(Resource.topic(topic), Action.PUB);
   }
 
   /**
-   * What it takes to open, look at and decide transactions of several messages. Whoever knows a key
-   * could find somebody else's, so the group must be granted.
+   * Returns the permission required to open, view and decide multi-message transactions. The permission is on the group, because a caller that knows a key could otherwise reach another producer's transaction.
    */
   public static Need ofSeveral(String producerGroup) {
     return new Need(Resource.group(producerGroup), Action.PUB);
   }
 
   /**
-   * True if the user may not be a producer of transactions whatever its rights are: where decisions
-   * by hand take two operators, one of them could else decide alone.
+   * Whether the user is barred from producing transactions regardless of permissions. Under the four-eyes rule, an operator could otherwise decide alone by acting as the producer.
    */
   public static boolean barred(Authority authority, Principal user) {
     return authority.fourEyes() && user.has(Role.SETTLE);
   }
 
   /**
-   * Whether a client may be asked about a transaction, and so be shown its half message: anybody
-   * can say that it produces for a group, so only those are who could have sent it, and could
-   * answer.
-   *
-   * @param topic where its message goes; {@link JointServices#TOPIC} if it has several
+   * Whether a client may receive a transaction's check-back, which contains the half message. Any client can claim to be in a producer group, so only clients that could have sent the message and could answer the check-back qualify.
+   * @param topic the destination of the message; {@link JointServices#TOPIC} for a multi-message transaction
    */
   public static boolean mayBeAsked(
       Authority authority, ClientConnection client, String topic, String producerGroup) {
@@ -67,7 +60,9 @@ public final class ProducerRights {
         .isPresent();
   }
 
-  /** The refusal for a user that is {@link #barred}. */
+  /**
+   * Returns the exception for a user that is {@link #barred}.
+   */
   public static BrokerException refusal(Principal user) {
     return new BrokerException(
         ErrorCode.NO_PERMISSION,

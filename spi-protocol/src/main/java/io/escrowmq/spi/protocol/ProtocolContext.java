@@ -4,14 +4,12 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.function.Consumer;
 
 /**
- * What the node lends to a protocol.
- *
- * @param services the door to the broker
- * @param routes where topics are, on this broker and on those beside it
- * @param time the only clock the protocol may read
- * @param advertise tells the broker under which address clients of this protocol reach it; to be
- *     called once, after the listener that serves messages is bound and before it accepts
- * @param devices where the broker of devices is
+ * The dependencies that the node provides to a protocol.
+ * @param services the entry point to the broker
+ * @param routes the topic routes of this broker and the other brokers
+ * @param time the only clock that the protocol may read
+ * @param advertise reports to the broker the address at which this protocol's clients reach it; must be called once, after the listener that serves messages is bound and before it accepts connections
+ * @param devices access to the device broker
  */
 public record ProtocolContext(
     BrokerServices services,
@@ -20,7 +18,9 @@ public record ProtocolContext(
     Consumer<java.net.InetSocketAddress> advertise,
     DevicePlace devices) {
 
-  /** For a protocol that has nothing to do with devices. */
+  /**
+   * Creates a context for a protocol that does not serve devices.
+   */
   public ProtocolContext(
       BrokerServices services,
       Routes routes,
@@ -29,7 +29,9 @@ public record ProtocolContext(
     this(services, routes, time, advertise, DevicePlace.NOWHERE);
   }
 
-  /** For a broker that stands alone. */
+  /**
+   * Creates a context for a standalone broker.
+   */
   public ProtocolContext(
       BrokerServices services, TimeSource time, Consumer<java.net.InetSocketAddress> advertise) {
     this(services, Routes.ofOne(services), time, advertise);

@@ -4,42 +4,40 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.util.List;
 import java.util.Map;
 
-/** A wire protocol, found by {@link java.util.ServiceLoader}. Stateless. */
+/**
+ * A wire protocol, discovered through {@link java.util.ServiceLoader}. Stateless.
+ */
 public interface ProtocolProvider {
 
-  /** Short name, also the prefix of its settings, for example {@code remoting}. */
+  /**
+   * Returns the short name, which is also the prefix of the protocol's settings, for example {@code remoting}.
+   */
   String id();
 
   /**
-   * Whether the protocol says who makes each call, with {@link BrokerServices#as}. Then the
-   * services of its context do nothing for anybody unknown where users are asked for, so that no
-   * request can get past the rights. A protocol that says no gets services that ask nobody, and has
-   * to check every right itself.
+   * Whether the protocol identifies the caller of each call with {@link BrokerServices#as}. If so, and authentication is enabled, the services in the protocol's context reject unidentified callers, so no request can bypass the permission checks. Otherwise the protocol gets unchecked services and must check every permission itself.
    */
   default boolean namesCallers() {
     return false;
   }
 
   /**
-   * Whether clients of this protocol tell brokers and messages apart by address, as those of
-   * RocketMQ's remoting protocol do: then the address that it advertises is the broker's own,
-   * {@link BrokerIdentity#address}. Of any other protocol it is only where that protocol's clients
-   * reach the broker, {@link BrokerIdentity#address(String)}.
+   * Whether clients of this protocol identify brokers and messages by address, as clients of RocketMQ's remoting protocol do. If so, the address that the protocol advertises becomes the broker's own {@link BrokerIdentity#address}. Otherwise the address applies only to this protocol's clients; see {@link BrokerIdentity#address(String)}.
    */
   default boolean namesBrokersByAddress() {
     return true;
   }
 
   /**
-   * What operators can set for this protocol alone, as {@code escrowmq.ID.setting}. The setting
-   * {@code enabled} is there by itself. The server looks at the files that are set as {@code
-   * tls-certificate} and {@code tls-key}, and tells when a certificate ends.
+   * Returns the protocol's own settings, which operators write as {@code escrowmq.ID.setting}. The setting {@code enabled} is added automatically. The server inspects the files configured as {@code tls-certificate} and {@code tls-key}, and reports when a certificate expires.
    */
   default List<StorageOption> options() {
     return List.of();
   }
 
-  /** Which of these options are ports, by key. */
+  /**
+   * Returns the keys of the options that are ports.
+   */
   default List<String> ports() {
     return options().stream()
         .filter(option -> option.kind() == StorageOption.Kind.PORT)
@@ -48,28 +46,23 @@ public interface ProtocolProvider {
   }
 
   /**
-   * How the listeners differ where a server is several brokers to its clients, and what follows
-   * from other settings. Usually all have the same options, and ports of their own.
+   * Returns the rules for how listeners differ when a server appears as several brokers, and for options derived from other settings. By default all listeners have the same options and their own ports.
    */
   default ListenerRules listeners() {
     return new OwnPorts(this);
   }
 
   /**
-   * Whether a network may reach the listeners: clients have to use encryption, or nobody is harmed
-   * by what others read and change on their way. If not, they are open to this machine only, unless
-   * the operator accepts the risk.
-   *
-   * @param options as {@link #start} gets them
+   * Whether the listeners are safe to expose to a network: either clients must use encryption, or interception and tampering cause no harm. Unprotected listeners are restricted to this machine unless the operator accepts the risk.
+   * @param options the options as passed to {@link #start}
    */
   default boolean isProtected(Map<String, String> options) {
     return false;
   }
 
   /**
-   * Binds the listeners and begins to serve.
-   *
-   * @throws BrokerException with {@link ErrorCode#ADDRESS_IN_USE} if a port is taken
+   * Binds the listeners and starts serving.
+   * @throws BrokerException with {@link ErrorCode#ADDRESS_IN_USE} if a port is in use
    */
   ProtocolServer start(ProtocolSettings settings, ProtocolContext context);
 }

@@ -4,7 +4,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 
-/** A protocol that is serving. Thread-safe. */
+/**
+ * A running protocol. Thread-safe.
+ */
 public interface ProtocolServer extends AutoCloseable {
 
   /** Listening addresses by role, for example {@code nameServer} and {@code remoting}. */
@@ -14,8 +16,7 @@ public interface ProtocolServer extends AutoCloseable {
   Map<String, Long> statistics();
 
   /**
-   * Stops accepting connections and requests, answers what was accepted, and returns when that is
-   * done or the time is over.
+   * Stops accepting connections and requests, and waits until the accepted requests are answered or the timeout expires.
    */
   void drain(Duration atMost);
 

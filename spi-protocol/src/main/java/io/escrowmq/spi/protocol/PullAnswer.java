@@ -6,25 +6,32 @@ import io.escrowmq.spi.storage.QueueBounds;
 import java.util.List;
 
 /**
- * The answer to a pull. Must be closed after its messages were encoded.
- *
- * @param messages those that passed the filter, in offset order; bytes valid until closed
- * @param nextOffset where to pull next
- * @param bounds of the queue
- * @param source what backs the messages' bytes
+ * The response to a pull. Must be closed after the messages have been encoded.
+ * @param messages the messages that passed the filter, in offset order; the bytes are valid until the response is closed
+ * @param nextOffset the offset for the next pull
+ * @param bounds the bounds of the queue
+ * @param source the batch that backs the messages' bytes
  */
 public record PullAnswer(
     Status status, List<Message> messages, long nextOffset, QueueBounds bounds, MessageBatch source)
     implements AutoCloseable {
 
-  /** What a pull can find. */
+  /**
+   * The result of a pull.
+   */
   public enum Status {
     FOUND,
-    /** No message at or after the offset within the waiting time. */
+    /**
+     * No message at or after the offset arrived within the wait time.
+     */
     NOTHING_NEW,
-    /** Messages were there, none passed the filter: go on at the next offset at once. */
+    /**
+     * Messages were read, but none passed the filter. Pull again from the next offset immediately.
+     */
     NONE_MATCHED,
-    /** The offset is outside the queue: go on at the next offset. */
+    /**
+     * The offset is out of range. Continue from the next offset.
+     */
     OFFSET_MOVED
   }
 

@@ -5,15 +5,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A consumer asks for messages of a queue.
- *
- * @param clientId empty if the protocol does not know it
- * @param maxMessages the client's wish; the broker's own limits apply too
- * @param maxBytes the client's wish; {@link Integer#MAX_VALUE} for none
- * @param commitOffset the group's offset to be stored on the way
- * @param suspendMs how long the broker may wait for a message; 0 for not at all
- * @param subscription given inline; empty: use the one from the group's heartbeat
- * @param subscriptionVersion to detect that the broker's knowledge is stale
+ * A consumer's request for messages of a queue.
+ * @param clientId empty if the protocol does not know the id
+ * @param maxMessages the client's limit; the broker's own limits also apply
+ * @param maxBytes the client's limit; {@link Integer#MAX_VALUE} for none
+ * @param commitOffset an offset to commit for the group as part of the pull
+ * @param suspendMs how long the broker may wait for a message; 0 for no wait
+ * @param subscription the inline subscription; empty to use the one from the group's heartbeat
+ * @param subscriptionVersion detects that the broker's copy of the subscription is stale
  */
 public record PullRequest(
     ClientConnection connection,

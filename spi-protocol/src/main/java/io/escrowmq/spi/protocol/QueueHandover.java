@@ -4,26 +4,23 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Queues that change hands while the members of a group share them out anew. A member that gets a
- * queue begins where the group has committed; if it asks before the former owner has said how far
- * it got, it gets again what that one has consumed. So its question waits a moment.
- *
- * <p>Thread-safe; never blocks. Whoever is no member of the group, or takes every message for
- * itself, is let through.
+ * Coordinates the handover of queues during a rebalance. A queue's new owner starts at the group's committed offset; reading that offset before the previous owner's final commit would cause duplicates. The new owner's offset query is therefore delayed briefly. <p>Thread-safe and non-blocking. Broadcast consumers and clients that are not group members are not delayed.
  */
 public interface QueueHandover {
 
-  /** A member asks who the others are: what it commits from now on may be its last word. */
+  /**
+   * Records that a member has queried the member list. Any later commit by that member may be its final commit for a queue.
+   */
   void shares(String consumerGroup, String clientId);
 
-  /** A client committed an offset of the queue, not on the way with a pull. */
+  /**
+   * Records that a client committed an offset of the queue explicitly, not as part of a pull.
+   */
   void committed(String consumerGroup, String clientId, QueueId queue);
 
   /**
-   * A client asks where to begin with the queue, and is its owner from the answer on.
-   *
-   * @return completes, always normally, when the former owner committed or left, at once if there
-   *     is none, and at the latest two seconds after the membership changed
+   * Called when a client queries its start offset in a queue. The client becomes the queue's owner when the stage completes.
+   * @return a stage that always completes normally: when the previous owner has committed or left, immediately if there is no previous owner, and at the latest two seconds after the membership changed
    */
   CompletionStage<Void> turn(String consumerGroup, String clientId, QueueId queue);
 }

@@ -1,10 +1,9 @@
 package io.escrowmq.spi.protocol;
 
 /**
- * Every so manyth of a topic's queues.
- *
- * @param first number of the first one, 0 to {@code step - 1}
- * @param step 1 for every queue
+ * Every n-th queue of a topic.
+ * @param first the number of the first queue, 0 to {@code step - 1}
+ * @param step the distance between queues; 1 for every queue
  */
 public record QueueStride(int first, int step) {
 
@@ -17,17 +16,23 @@ public record QueueStride(int first, int step) {
     }
   }
 
-  /** Whether this queue is one of them. */
+  /**
+   * Whether the queue belongs to this stride.
+   */
   public boolean has(int queue) {
     return queue % step == first;
   }
 
-  /** How many of so many queues. */
+  /**
+   * Returns how many of a topic's queues belong to this stride.
+   */
   public int of(int queues) {
     return (queues - first + step - 1) / step;
   }
 
-  /** The number of the queue at a place in this stride, from 0. */
+  /**
+   * Returns the number of the queue at a zero-based index in this stride.
+   */
   public int queue(int place) {
     return place * step + first;
   }

@@ -2,7 +2,9 @@ package io.escrowmq.spi.protocol;
 
 import java.util.Set;
 
-/** Which topics a consumer group may not read. Blocking, thread-safe. */
+/**
+ * The topics that consumer groups are forbidden to read. Blocking and thread-safe.
+ */
 public interface ReadRules {
 
   /** Topics that a consumer group may not read, in name order. */

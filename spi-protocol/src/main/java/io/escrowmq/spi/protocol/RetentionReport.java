@@ -4,10 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What the retention does to messages that were not read. Blocking, thread-safe. */
+/**
+ * Reports the effect of retention on unread messages. Blocking and thread-safe.
+ */
 public interface RetentionReport {
 
-  /** Of a broker that does not know. */
+  /**
+   * The empty report, for a broker without this information.
+   */
   RetentionReport UNKNOWN =
       new RetentionReport() {
 
@@ -27,32 +31,32 @@ public interface RetentionReport {
         }
       };
 
-  /** What was deleted in the last seven days before it was read. */
+  /**
+   * Returns the messages that were deleted unread in the last seven days.
+   */
   List<Unread> deleted();
 
-  /** What a group has not read and the retention deletes soon. */
+  /**
+   * Returns the messages that a group has not read and that retention will delete soon.
+   */
   List<Unread> endangered();
 
   /**
-   * So much longer than the wall clock demands are messages kept, because nobody saw that time
-   * pass: the store was closed, or the clock was put ahead.
+   * Returns the extra time for which messages are kept compared with the wall clock. Retention does not count time during which the store was closed, or a forward step of the clock.
    */
   Duration unseen();
 
   /**
-   * The longest time for which messages of a topic are kept; that of the store for a topic that
-   * does not exist. Empty if that is not known.
+   * Returns the maximum retention time of a topic, or the store's retention time if the topic does not exist. Empty if unknown.
    */
   default Optional<Duration> keptFor(String topic) {
     return Optional.empty();
   }
 
   /**
-   * Messages that were not read.
-   *
-   * @param consumerGroup who should have read them; empty if no group reads the topic
-   * @param sinceMs when the first of them were deleted, milliseconds since the epoch; 0 if they are
-   *     still there
+   * A set of unread messages.
+   * @param consumerGroup the group that should have read the messages; empty if no group reads the topic
+   * @param sinceMs when the first of the messages were deleted, in milliseconds since the epoch; 0 if the messages still exist
    */
   record Unread(String consumerGroup, String topic, long messages, long sinceMs) {}
 }

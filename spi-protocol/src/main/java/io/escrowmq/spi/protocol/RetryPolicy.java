@@ -4,22 +4,24 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How long a message that a group's consumer gave back waits for its next attempt, where the
- * consumer does not say (source of the rules: {@code groupRetryPolicy} of Apache RocketMQ 5.x).
+ * The backoff before the next attempt of a message that a consumer sent back without specifying a delay (source of the rules: {@code groupRetryPolicy} of Apache RocketMQ 5.x).
  */
 public sealed interface RetryPolicy {
 
-  /** What a group has unless it says otherwise. */
+  /**
+   * The default policy.
+   */
   RetryPolicy LEVELS = new Levels();
 
   /**
-   * The delay in milliseconds before the next attempt; empty if the broker's delay levels tell it.
-   *
-   * @param attempts attempts so far beyond the first, 0 or more
+   * Returns the delay before the next attempt in milliseconds, or empty if the broker's delay levels apply.
+   * @param attempts the number of retries so far, 0 or more
    */
   OptionalLong delayMs(int attempts);
 
-  /** By the broker's delay levels. */
+  /**
+   * Uses the broker's delay levels.
+   */
   record Levels() implements RetryPolicy {
     @Override
     public OptionalLong delayMs(int attempts) {
@@ -28,11 +30,10 @@ public sealed interface RetryPolicy {
   }
 
   /**
-   * Longer each time.
-   *
-   * @param initialMs before the second attempt, 1 or more
-   * @param maxMs never longer, at least the initial delay
-   * @param multiplier each delay is so many times the one before, 1 or more
+   * Exponential backoff.
+   * @param initialMs the delay before the second attempt, 1 or more
+   * @param maxMs the maximum delay, at least the initial delay
+   * @param multiplier the factor between consecutive delays, 1 or more
    */
   record Exponential(long initialMs, long maxMs, long multiplier) implements RetryPolicy {
     @Override
@@ -46,10 +47,8 @@ public sealed interface RetryPolicy {
   }
 
   /**
-   * As listed. The list is in the place of the delay levels, so the first attempt after a failure
-   * waits as its third entry says; where the list ends, its last entry counts.
-   *
-   * @param delaysMs at least one, each 0 or more
+   * An explicit list of delays. The list replaces the delay levels, so the first retry uses the third entry. Beyond the end of the list, the last entry applies.
+   * @param delaysMs at least one delay, each 0 or more
    */
   record Customized(List<Long> delaysMs) implements RetryPolicy {
 

@@ -3,57 +3,58 @@ package io.escrowmq.spi.protocol;
 import io.escrowmq.spi.protocol.security.Caller;
 import java.util.List;
 
-/** Where topics are: what a name server knows. Thread-safe; may block. */
+/**
+ * The topic routes that a name server provides. Thread-safe; may block.
+ */
 public interface Routes {
 
   /**
-   * The brokers that have the topic, in name order; one that moves to another server is among them,
-   * where it was last. Empty only if there is no such topic.
-   *
-   * @throws BrokerException if it cannot be found out
+   * Returns the brokers that host the topic, in name order. A broker that is moving to another server is included with its last address. Empty only if the topic does not exist.
+   * @throws BrokerException if the route cannot be determined
    */
   List<Route> of(String topic);
 
-  /** All brokers in name order, each where it serves or served last. */
+  /**
+   * Returns all brokers in name order, each with its current or last address.
+   */
   List<BrokerIdentity> brokers();
 
   /**
-   * Every topic that has a configuration on any of them, one answer for each name, in name order.
+   * Returns every topic that is configured on any broker, one entry per name, in name order.
    */
   List<TopicConfig> topics();
 
   /**
-   * Takes a broker out of the routes of senders, or back: its topics are shown without the write
-   * permission. Consumers go on, and a sender that still knows the broker is not refused. Lasts
-   * until it is changed.
-   *
-   * @return topics whose route changed; 0 if there is no such broker or it was so before
-   * @throws BrokerException with {@link ErrorCode#ILLEGAL_OPERATION} where that is not possible
+   * Removes a broker from the producers' routes, or restores it. The routes of a removed broker show its topics without the write permission. Consumers are not affected, and a producer with a cached route is not rejected. The setting persists until it is changed.
+   * @return the number of topics whose route changed; 0 if the broker does not exist or the setting was already in effect
+   * @throws BrokerException with {@link ErrorCode#ILLEGAL_OPERATION} if the operation is not supported
    */
   int sending(String brokerName, boolean allowed);
 
   /**
-   * True while this server has lost the others, so that brokers may be elsewhere by now: whoever
-   * asks should ask another name server next. Cheap.
+   * Whether this server has lost contact with the other servers, so that its routes may be stale. Clients should then try another name server. Cheap.
    */
   default boolean isCutOff() {
     return false;
   }
 
-  /** The same for one caller, as {@link BrokerServices#as} says. */
+  /**
+   * Returns these routes for one caller; see {@link BrokerServices#as}.
+   */
   default Routes as(Caller caller) {
     return this;
   }
 
-  /** The routes of a broker that stands alone. */
+  /**
+   * Returns the routes of a standalone broker.
+   */
   static Routes ofOne(BrokerServices broker) {
     return new SoloRoutes(broker);
   }
 
   /**
-   * A broker that has a topic.
-   *
-   * @param topic as it is there
+   * A broker that hosts a topic.
+   * @param topic the topic's configuration on that broker
    */
   record Route(BrokerIdentity broker, TopicConfig topic) {}
 }

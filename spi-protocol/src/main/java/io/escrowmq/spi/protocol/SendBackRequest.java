@@ -3,15 +3,11 @@ package io.escrowmq.spi.protocol;
 import java.util.OptionalInt;
 
 /**
- * A consumer gives a message back for a later attempt.
- *
- * @param position address of the message
- * @param messageId what the consumer calls the message, its unique key or its offset id; empty if
- *     it did not say. An address may have changed its meaning since the consumer got it: when the
- *     store was moved
- * @param delayLevel 0: by the number of attempts; negative: straight to the dead letters; else the
- *     level
- * @param maxReconsumeTimes the client's own limit
+ * A consumer's request to retry a message later.
+ * @param position the message's position in the store
+ * @param messageId the consumer's id for the message: the unique key or the offset id; empty if not given. Needed because a position may refer to a different message after the store was moved
+ * @param delayLevel the delay level; 0 to derive the level from the number of attempts; negative to make the message a dead letter immediately
+ * @param maxReconsumeTimes the client's own retry limit
  */
 public record SendBackRequest(
     String consumerGroup,

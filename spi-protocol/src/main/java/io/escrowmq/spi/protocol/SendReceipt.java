@@ -4,14 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The broker has the message, as durably as configured.
- *
- * @param queue queue number it went to
- * @param queueOffset its offset; for a half message the handle's first number; of a batch the
- *     first; 0 for a delayed message
- * @param positions addresses, one per message; for a half message the handle's second number
- * @param uniqueKey the UNIQ_KEY of the (first) message, also its transaction id
- * @param recallHandle for delayed messages
+ * Confirms that the broker has stored a message with the configured durability.
+ * @param queue the queue number
+ * @param queueOffset the queue offset; the handle's first number for a half message; the first offset for a batch; 0 for a delayed message
+ * @param positions one position per message; the handle's second number for a half message
+ * @param uniqueKey the UNIQ_KEY of the (first) message, which is also its transaction id
+ * @param recallHandle present for delayed messages
  */
 public record SendReceipt(
     int queue,

@@ -6,8 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
 /**
- * Makes a {@link SendRequest}. Where nothing else is said, the broker chooses the queue, by the
- * ordering key if there is one, and a topic that it creates is like all new ones. Not thread-safe.
+ * Builds a {@link SendRequest}. By default the broker chooses the queue, by the ordering key if there is one, and an auto-created topic gets the default configuration. Not thread-safe.
  */
 public final class SendRequestBuilder {
 
@@ -28,7 +27,9 @@ public final class SendRequestBuilder {
   private int reconsumeTimes;
   private OptionalInt maxReconsumeTimes = OptionalInt.empty();
 
-  /** An empty message for a topic. */
+  /**
+   * Starts with an empty message for a topic.
+   */
   public SendRequestBuilder(String topic) {
     this.topic = topic;
   }
@@ -37,10 +38,9 @@ public final class SendRequestBuilder {
       String producerGroup, String clientId, InetSocketAddress address, long bornTimeMs) {}
 
   /**
-   * Who sent it.
-   *
-   * @param clientId id of the client, or empty
-   * @param bornTimeMs when, milliseconds since the epoch
+   * Sets the sender.
+   * @param clientId the client id, or empty
+   * @param bornTimeMs the send time, in milliseconds since the epoch
    */
   public SendRequestBuilder sender(
       String producerGroup, String clientId, InetSocketAddress address, long bornTimeMs) {
@@ -49,10 +49,9 @@ public final class SendRequestBuilder {
   }
 
   /**
-   * What the topic is like if it has to be created.
-   *
-   * @param template name of the topic that it is like; empty for the usual one
-   * @param queues how many are wanted, 0 for as many as the template has
+   * Sets the configuration to use if the topic has to be created.
+   * @param template the name of the template topic; empty for the default
+   * @param queues the number of queues; 0 to use the template's number
    */
   public SendRequestBuilder newTopic(String template, int queues) {
     this.defaultTopic = template;
@@ -60,16 +59,17 @@ public final class SendRequestBuilder {
     return this;
   }
 
-  /** Its queue; negative lets the broker choose. */
+  /**
+   * Sets the queue. A negative number lets the broker choose.
+   */
   public SendRequestBuilder queue(int number) {
     this.queue = number;
     return this;
   }
 
   /**
-   * Bits.
-   *
-   * @param application the application's own
+   * Sets the flags.
+   * @param application the application's flag
    * @param system see {@link io.escrowmq.spi.storage.MessageFormat}
    */
   public SendRequestBuilder flags(int application, int system) {
@@ -79,10 +79,9 @@ public final class SendRequestBuilder {
   }
 
   /**
-   * What is in it.
-   *
-   * @param properties text form, see {@link io.escrowmq.spi.storage.MessageProperties}
-   * @param body remaining bytes, not copied here
+   * Sets the properties and the body.
+   * @param properties the text form; see {@link io.escrowmq.spi.storage.MessageProperties}
+   * @param body the remaining bytes are the body; not copied by this method
    */
   public SendRequestBuilder contents(String properties, ByteBuffer body) {
     this.propertiesText = properties;
@@ -90,14 +89,18 @@ public final class SendRequestBuilder {
     return this;
   }
 
-  /** For retry topics: how often it came back, and the client's own limit. */
+  /**
+   * For retry topics, sets the reconsume count and the client's own limit.
+   */
   public SendRequestBuilder reconsumed(int times, OptionalInt atMost) {
     this.reconsumeTimes = times;
     this.maxReconsumeTimes = atMost;
     return this;
   }
 
-  /** The request. */
+  /**
+   * Builds the request.
+   */
   public SendRequest build() {
     return new SendRequest(
         sender.producerGroup(),

@@ -3,93 +3,94 @@ package io.escrowmq.spi.protocol;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Everything that brings messages in. Non-blocking: safe on an event loop. */
+/**
+ * The operations that write messages. Non-blocking and safe on an event loop.
+ */
 public interface SendServices {
 
-  /** Stores a message: plain, delayed, half, or a retry, as its properties and topic say. */
+  /**
+   * Stores a message. The properties and the topic determine whether the message is plain, delayed, a half message or a retry.
+   */
   CompletionStage<SendReceipt> send(SendRequest request);
 
   /**
-   * Stores a message that an operator wrote, with a record of it in the audit log. Its author is
-   * {@link io.escrowmq.spi.protocol.audit.Author#current}.
+   * Stores a message sent manually by an operator, together with an audit log record. The author is {@link io.escrowmq.spi.protocol.audit.Author#current}.
    */
   default CompletionStage<SendReceipt> sendByHand(SendRequest request) {
     return send(request);
   }
 
   /**
-   * Stores a message once, however often this is called with its key: whoever got no answer calls
-   * again. Calls that were refused leave no trace. A key is remembered as long as the store
-   * remembers decisions.
-   *
-   * <p>Messages with a delivery time have keys of their own, and cannot be recalled. Half messages,
-   * retries and dead letters cannot have a key.
+   * Stores a message only once per key, so that a sender can retry after a lost response. Rejected calls do not use up the key. Keys are kept for the decision retention. <p>Messages with a delivery time have a separate key space and cannot be recalled. Half messages, retries and dead letters cannot have a key.
    */
   default CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
     return CompletableFuture.failedFuture(
         new BrokerException(
             ErrorCode.ILLEGAL_OPERATION,
-            "this listener does not know messages by a key; nothing was stored",
+            "this listener does not support idempotency keys; nothing was stored",
             "Send in a transaction of several messages, whose requests can be repeated."));
   }
 
-  /** Messages whose senders mark their repetitions. */
+  /**
+   * Deduplicated sends for producers that mark their retries.
+   */
   default RepeatableSends repeatable() {
     return (request, repeated) ->
         repeated
             ? CompletableFuture.failedFuture(
                 new BrokerException(
                     ErrorCode.ILLEGAL_OPERATION,
-                    "this listener cannot tell whether it has a message already; nothing was stored",
+                    "this listener cannot detect duplicates; nothing was stored",
                     "Look the message up by its unique key."))
             : send(request);
   }
 
-  /** Stores several messages for one queue, all or none. */
+  /**
+   * Stores several messages for one queue atomically.
+   */
   CompletionStage<SendReceipt> sendBatch(BatchSendRequest request);
 
-  /** Schedules another attempt of a consumed message, or moves it to the dead letters. */
+  /**
+   * Schedules a retry of a consumed message, or moves the message to the dead letters.
+   */
   CompletionStage<Void> sendBack(SendBackRequest request);
 
   /**
-   * Passes an answer to the client that asked (request-reply).
-   *
-   * @return completes with the receipt once the asking client's connection took it; fails with
-   *     {@link ErrorCode#CONSUMER_NOT_ONLINE} if that client is not connected
+   * Forwards a reply to the requesting client (request-reply).
+   * @return completes with the receipt once the requester's connection has accepted the reply; fails with {@link ErrorCode#CONSUMER_NOT_ONLINE} if the requester is not connected
    */
   CompletionStage<SendReceipt> reply(SendRequest request);
 
   /**
-   * Takes a delayed message back before its delivery.
-   *
-   * @return its unique key; fails with {@link ErrorCode#ILLEGAL_OPERATION} if the handle is
-   *     malformed or the message was delivered already
+   * Recalls a delayed message before its delivery.
+   * @return the message's unique key; fails with {@link ErrorCode#ILLEGAL_OPERATION} if the handle is malformed or the message was already delivered
    */
   CompletionStage<String> recall(String topic, String recallHandle);
 
   /** Ending transactions that began with a send. */
   TransactionServices transactions();
 
-  /** Transactions of several messages. */
+  /**
+   * Multi-message transactions.
+   */
   JointServices joint();
 
   /**
-   * The sender's name for a message, or for several.
-   *
-   * @param owner whose key it is: others may have the same one. Services for a caller put its name
-   *     here, whatever stood there; empty where nobody is asked who it is
+   * A sender's idempotency key for one or more messages.
+   * @param owner the user that scopes the key; other users may use the same text. Per-caller services overwrite the owner with the caller's name. Empty if authentication is disabled
    * @param text 1 to {@link #MAX_LENGTH} characters
-   * @param number of the message among those of the key
+   * @param number the index of the message among the messages with this key
    */
   record SendKey(String owner, String text, int number) {
 
-    /** Most characters of a key. */
+    /**
+     * The maximum length of a key in characters.
+     */
     public static final int MAX_LENGTH = 255;
 
     /**
-     * A key.
-     *
-     * @throws BrokerException if it is empty or too long
+     * Validates the key.
+     * @throws BrokerException if the text is empty or too long
      */
     public SendKey {
       if (text.isEmpty() || text.length() > MAX_LENGTH) {
@@ -100,29 +101,36 @@ public interface SendServices {
       }
     }
 
-    /** The key of one message. */
+    /**
+     * Returns the key for a single message.
+     */
     public static SendKey of(String text) {
       return new SendKey("", text, 0);
     }
 
-    /** The same text as somebody else's key. */
+    /**
+     * Returns a copy with a different owner.
+     */
     public SendKey ownedBy(String other) {
       return new SendKey(other, text, number);
     }
 
-    /** The same key for another message. */
+    /**
+     * Returns a copy for another message with the same key.
+     */
     public SendKey numbered(int other) {
       return new SendKey(owner, text, other);
     }
   }
 
-  /** What became of a message with a key. */
+  /**
+   * The result of a send with an idempotency key.
+   */
   sealed interface SentOnce {
 
     /**
-     * The receipt, for protocols that have no words for the other outcomes.
-     *
-     * @throws BrokerException with {@link ErrorCode#ILLEGAL_OPERATION} if it is not {@link Stored}
+     * Returns the receipt, for protocols that cannot express the other results.
+     * @throws BrokerException with {@link ErrorCode#ILLEGAL_OPERATION} if the result is not {@link Stored}
      */
     default SendReceipt receiptOrRefusal() {
       return switch (this) {
@@ -136,29 +144,25 @@ public interface SendServices {
         case Deleted _ ->
             throw new BrokerException(
                 ErrorCode.ILLEGAL_OPERATION,
-                "a message with this key was stored, and has been deleted since. Nobody can tell"
-                    + " whether it was the same; nothing was stored",
-                "If you repeat a request, it was done. Send a new message with a new key.");
+                "a message with this key was stored, and has been deleted since. The server" + " cannot tell whether it was the same; nothing was stored",
+                "If this is a retry, the original request succeeded. Send a new message" + " with a new key.");
       };
     }
 
     /**
-     * It is stored.
-     *
-     * @param repeated true if an earlier call stored it
+     * The message is stored.
+     * @param repeated true if an earlier call stored the message
      */
     record Stored(SendReceipt receipt, boolean repeated) implements SentOnce {}
 
     /**
-     * Another message was stored with this key; this one was not.
-     *
-     * @param uniqueKey the UNIQ_KEY of the other one
+     * A different message was stored with this key; this message was not stored.
+     * @param uniqueKey the UNIQ_KEY of the other message
      */
     record OtherMessage(String uniqueKey) implements SentOnce {}
 
     /**
-     * A message was stored with this key and is deleted by now, so that nobody can tell whether it
-     * was this one. Nothing was stored.
+     * A message was stored with this key but has since been deleted, so the two messages cannot be compared. Nothing was stored.
      */
     record Deleted() implements SentOnce {}
   }

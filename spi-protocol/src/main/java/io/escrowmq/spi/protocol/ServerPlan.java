@@ -4,14 +4,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What operators set, as far as the listeners of protocols follow from it.
- *
- * @param protocols by id what is set for each, under the keys of its options
- * @param local whether only this machine reaches the server
- * @param insecure whether the operator accepts listeners that are not protected
- * @param asksWho whether clients have to say who they are
- * @param severalBrokers whether the server is several brokers to its clients
- * @param hostNames by which browsers may call the server, besides its addresses
+ * The operator's settings that determine the listeners of protocols.
+ * @param protocols the options set for each protocol, by protocol id and option key
+ * @param local whether the server is reachable only from this machine
+ * @param insecure whether the operator accepts unprotected listeners
+ * @param asksWho whether clients must authenticate
+ * @param severalBrokers whether the server appears to clients as several brokers
+ * @param hostNames the host names that browsers may use for the server, besides its addresses
  */
 public record ServerPlan(
     Map<String, Map<String, String>> protocols,
@@ -26,12 +25,16 @@ public record ServerPlan(
     hostNames = List.copyOf(hostNames);
   }
 
-  /** What is set for a protocol. */
+  /**
+   * Returns the options set for a protocol.
+   */
   public Map<String, String> of(String protocol) {
     return protocols.getOrDefault(protocol, Map.of());
   }
 
-  /** Whether a protocol is not switched off. */
+  /**
+   * Returns false only if the protocol is explicitly disabled.
+   */
   public boolean isOn(String protocol) {
     return !"false".equals(of(protocol).get(ListenerRules.ENABLED));
   }

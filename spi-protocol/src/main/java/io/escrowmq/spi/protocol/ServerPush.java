@@ -4,26 +4,28 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Map;
 
-/** What the server asks or tells a client by itself. */
+/**
+ * A request or notification that the server initiates.
+ */
 public sealed interface ServerPush {
 
   /**
-   * What became of this transaction? (RocketMQ remoting request 39.)
-   *
-   * @param handle what the client was given when it sent the half message
+   * A check-back for an undecided transaction (RocketMQ remoting request 39).
+   * @param handle the handle that the client received when it sent the half message
    * @param message the half message with its real topic, queue and properties
    */
   record CheckTransaction(
       String producerGroup, TransactionHandle handle, String transactionId, Message message)
       implements ServerPush {}
 
-  /** Members of the group came or went: rebalance. (Request 40.) */
+  /**
+   * The group's membership has changed, so the client must rebalance (request 40).
+   */
   record MembersChanged(String consumerGroup) implements ServerPush {}
 
   /**
-   * An operator moved the group in these queues of a topic: forget where you were. (Request 220.)
-   *
-   * @param elsewhere the same for queues under other broker names, by name
+   * An operator has reset the group's offsets in these queues of a topic, so the client must discard its positions (request 220).
+   * @param elsewhere the offsets of the queues under other broker names, by name
    */
   record OffsetsReset(
       String topic,
@@ -37,6 +39,8 @@ public sealed interface ServerPush {
     }
   }
 
-  /** The answer to a request-reply call of this client. (Request 326.) */
+  /**
+   * The reply to a request-reply call of this client (request 326).
+   */
   record Reply(String producerGroup, Message message) implements ServerPush {}
 }

@@ -4,8 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The routes of a broker that stands alone. Whether senders are sent to it is kept among its named
- * values, so that it lasts over a restart. Thread-safe.
+ * The routes of a standalone broker. Whether the broker is closed to producers is stored in the broker's named values, so the setting survives a restart. Thread-safe.
  */
 final class SoloRoutes implements Routes {
 

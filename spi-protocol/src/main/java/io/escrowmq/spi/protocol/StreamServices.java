@@ -9,32 +9,36 @@ import io.escrowmq.stream.coordinator.Take;
 import java.util.List;
 
 /**
- * The broker's side of {@link StreamRequests}, which says what each call is for. Thread-safe;
- * blocks. An application that is unknown or was reset is refused with {@link
- * ErrorCode#GROUP_NOT_FOUND}, what goes against a rule or a limit with {@link
- * ErrorCode#ILLEGAL_OPERATION}.
+ * The broker's side of {@link StreamRequests}, which documents each call. Thread-safe and blocking. A request for an unknown or reset application fails with {@link ErrorCode#GROUP_NOT_FOUND}; a request that violates a rule or a limit fails with {@link ErrorCode#ILLEGAL_OPERATION}.
  */
 public interface StreamServices {
   /**
-   * Looks at an application, or makes it known; creates its group, and outputs that are missing.
+   * Looks up or registers an application, and creates its group and any missing output topics.
    */
   Open.Answer open(Open request);
 
-  /** The member is gone when its connection is. */
+  /**
+   * Takes tasks for a member. The membership ends when the connection closes.
+   */
   Take.Answer take(Take request, ClientConnection from);
 
-  /** Waits as long as the request allows. */
+  /**
+   * Reads events, waiting for as long as the request allows.
+   */
   ReadEvents.Answer events(ReadEvents request);
 
-  /** What was committed. */
+  /**
+   * Reads committed state.
+   */
   ReadState.Answer state(ReadState request);
 
-  /** One atomic write. */
+  /**
+   * Commits in one atomic write.
+   */
   Commit.Verdict commit(Commit request, ClientConnection from);
 
   /**
-   * The topics that the application reads or has read, on which rights depend; none if it is
-   * unknown. From memory.
+   * Returns the topics that the application reads or has read, on which permissions are checked. Empty for an unknown application. Served from memory.
    */
   List<String> inputs(String application);
 }

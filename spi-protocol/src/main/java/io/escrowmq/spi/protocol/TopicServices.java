@@ -7,13 +7,13 @@ import java.util.Optional;
 public interface TopicServices {
 
   /**
-   * The topic as clients see it, including names that exist only as routes (the auto-create
-   * template TBW102, cluster and broker names, retry topics of known groups). Empty if there is no
-   * such topic. Answered from memory: safe on an event loop.
+   * Returns the topic as clients see it, including names that exist only as routes (the auto-create template TBW102, cluster and broker names, and retry topics of known groups). Empty if the topic does not exist. Served from memory and safe on an event loop.
    */
   Optional<TopicConfig> route(String topic);
 
-  /** The topic if it has a configuration: names that exist only as routes have none. */
+  /**
+   * Returns the topic if it has a configuration. Names that exist only as routes have none.
+   */
   default Optional<TopicConfig> configured(String topic) {
     return list().stream().filter(config -> config.name().equals(topic)).findFirst();
   }
@@ -29,14 +29,13 @@ public interface TopicServices {
   List<TopicConfig> list();
 
   /**
-   * Refuses a caller who may not send to the topic. Sending asks for itself: this is for a protocol
-   * that has costly work to do first, such as unpacking. Answered from memory: safe on an event
-   * loop.
-   *
-   * @throws BrokerException with {@link ErrorCode#NO_PERMISSION}
+   * Checks that the caller may send to the topic. A send performs its own check; this method is for a protocol that has expensive work to do first, such as decompression. Served from memory and safe on an event loop.
+   * @throws BrokerException with {@link ErrorCode#NO_PERMISSION} if the permission is missing
    */
   default void requireToSend(String topic) {}
 
-  /** Removes a topic and forgets its messages. Nothing happens if there is none. */
+  /**
+   * Deletes a topic and its messages. Does nothing if the topic does not exist.
+   */
   void delete(String topic);
 }

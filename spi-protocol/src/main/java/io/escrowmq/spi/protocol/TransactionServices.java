@@ -5,82 +5,81 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Ending transactions. Non-blocking where nothing else is said. */
+/**
+ * Ends transactions. Non-blocking unless stated otherwise.
+ */
 public interface TransactionServices {
 
-  /** A producer's decision about its half message, by itself or as the answer to a check. */
+  /**
+   * Applies a producer's decision about its half message, sent either spontaneously or in response to a check-back.
+   */
   CompletionStage<Ended> end(EndRequest request);
 
   /**
-   * The same for somebody who may not decide about everything.
-   *
-   * @param approval hears what the transaction is about, before anything changes
+   * Applies the decision of a caller with limited permissions.
+   * @param approval called with the transaction's topic and group before anything changes
    */
   default CompletionStage<Ended> end(EndRequest request, Approval approval) {
     return CompletableFuture.failedFuture(
         new BrokerException(
             ErrorCode.ILLEGAL_OPERATION,
-            "this server cannot find out what the transaction is about",
+            "this server cannot determine the topic and group of the transaction",
             "Decide it at the broker that holds it."));
   }
 
   /**
-   * Whether this server finds out about the group's undecided transactions by a check of the
-   * group's own, in a database or over HTTP, and not from the group's members.
+   * Whether the server resolves the group's undecided transactions through a group-specific check, in a database or over HTTP, instead of check-backs to the group's members.
    */
   default boolean hasOwnCheck(String producerGroup) {
     return false;
   }
 
   /**
-   * The half message of a transaction about which nobody is asked any more, for people who look
-   * after it. Its offset is not its handle's: whoever sees it cannot end it. Blocks.
-   *
-   * @param position the number that the id of the half message carries
+   * Returns the half message of a parked transaction, for operators. The message's offset is not the handle's, so the message is not sufficient to end the transaction. Blocks.
+   * @param position the number contained in the half message's id
    */
   Optional<Message> parked(long position);
 
   /**
-   * Lets such a transaction be asked about again, from the first question on.
-   *
-   * @param position the number that the id of the half message carries
-   * @param operator who wants that, for the audit record
-   * @return false if no such transaction of the topic is parked now
+   * Resumes the check-backs of a parked transaction, starting again with the first attempt.
+   * @param position the number contained in the half message's id
+   * @param operator the requesting operator, for the audit record
+   * @return false if the topic has no such parked transaction
    */
   CompletionStage<Boolean> resumeChecks(String topic, long position, String operator);
 
-  /** Whether somebody may decide about a transaction. */
+  /**
+   * Authorizes a decision about a transaction.
+   */
   @FunctionalInterface
   interface Approval {
 
     /**
-     * Returns if it may be decided, or throws the refusal. May be asked on any thread, and more
-     * than once.
-     *
-     * @param topic where the held message goes, {@link JointServices#TOPIC} if there are several;
-     *     empty if that is forgotten
-     * @param producerGroup that sent it
+     * Returns normally if the caller may decide, and throws otherwise. May be called on any thread and more than once.
+     * @param topic the destination of the held message; {@link JointServices#TOPIC} for a multi-message transaction; empty if the topic is no longer known
+     * @param producerGroup the group that sent the message
      */
     void ask(String topic, String producerGroup);
   }
 
-  /** What a producer can say. */
+  /**
+   * The outcome that a producer reports.
+   */
   enum Decision {
     COMMIT,
     ROLLBACK,
-    /** Not known yet: changes nothing, the server asks again. */
+    /**
+     * The outcome is not known yet. Nothing changes, and the server checks back later.
+     */
     UNKNOWN
   }
 
   /**
-   * A producer's word.
-   *
-   * @param clientId id of the client or its address
-   * @param transactionId what the client calls the transaction, empty if it did not say
-   * @param fromCheck true if this answers a check-back
-   * @param awaited false if the producer hears nothing of what came of it: then the decision may
-   *     take a fraction of a millisecond longer, and the producer's next message is the quicker for
-   *     it
+   * A producer's request to end a transaction.
+   * @param clientId the client's id or address
+   * @param transactionId the client's id for the transaction; empty if not given
+   * @param fromCheck true if the request answers a check-back
+   * @param awaited false if the producer does not wait for the result. The decision may then be delayed by a fraction of a millisecond, which speeds up the producer's next send
    */
   record EndRequest(
       TransactionHandle handle,
@@ -91,22 +90,32 @@ public interface TransactionServices {
       boolean fromCheck,
       boolean awaited) {}
 
-  /** What came of it. */
+  /**
+   * The result of an end request.
+   */
   sealed interface Ended {
 
-    /** This call decided, or repeated what was decided before. */
+    /**
+     * This call decided the transaction or repeated the earlier decision.
+     */
     record Decided(Decision decision, boolean repeated) implements Ended {}
 
-    /** The transaction was decided the other way before; nothing changed. */
+    /**
+     * The transaction already has the opposite decision; nothing changed.
+     */
     record Conflict(Decision recorded) implements Ended {}
 
-    /** No such transaction, or it was decided longer ago than decisions are kept. */
+    /**
+     * The transaction does not exist, or was decided longer ago than the decision retention.
+     */
     record NotFound() implements Ended {}
 
     /** The half message was sent by another producer group; nothing changed. */
     record WrongGroup() implements Ended {}
 
-    /** The producer said unknown; the transaction stays open. */
+    /**
+     * The producer reported an unknown outcome; the transaction stays open.
+     */
     record StillOpen() implements Ended {}
   }
 }

@@ -1,11 +1,5 @@
 /**
- * The protocol SPI: how a wire protocol finds the broker, and the only door through which it may
- * talk to it.
- *
- * <p>Start at {@link io.escrowmq.spi.protocol.ProtocolProvider} (what a protocol implements) and
- * {@link io.escrowmq.spi.protocol.BrokerServices} (what it may call). A protocol translates frames
- * into calls on this door and answers back; topics, groups, delivery rules and limits on memory in
- * flight are the broker's business.
+ * The protocol SPI, which is the only way for a wire protocol to call the broker. <p>Start at {@link io.escrowmq.spi.protocol.ProtocolProvider}, which a protocol implements, and {@link io.escrowmq.spi.protocol.BrokerServices}, which a protocol calls. A protocol translates frames into calls and results into responses. The broker is responsible for topics, groups, delivery rules and limits on in-flight memory.
  */
 @NullMarked
 package io.escrowmq.spi.protocol;

@@ -1,6 +1,8 @@
 package io.escrowmq.spi.storage;
 
-/** What every batch must satisfy before anything of it happens, for engines. Stateless. */
+/**
+ * Validates batches for engines, before any mutation is applied. Stateless.
+ */
 public final class BatchLimits {
 
   private static final int MAX_TABLE_NAME = 64;
@@ -8,10 +10,9 @@ public final class BatchLimits {
   private BatchLimits() {}
 
   /**
-   * Checks a batch against the limits of the SPI; returns its message, key and value bytes.
-   *
-   * @throws StorageException.TooLarge if a size is over its limit
-   * @throws IllegalArgumentException if a mutation contradicts itself or names an impossible table
+   * Checks a batch against the limits of the SPI and returns the total size of its messages, keys and values in bytes.
+   * @throws StorageException.TooLarge if a size exceeds its limit
+   * @throws IllegalArgumentException if a mutation is inconsistent or has an invalid table name
    */
   public static long check(WriteBatch batch) {
     size(
@@ -27,7 +28,7 @@ public final class BatchLimits {
   }
 
   private static long check(Mutation mutation) {
-    // Appends are most of what is ever written, and a type test is cheaper than a switch.
+    // Most mutations are appends, and a type test is cheaper than a switch.
     if (mutation instanceof Mutation.Append append) {
       return message(append.queue(), append.message());
     }

@@ -21,7 +21,9 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
   }
 
-  /** Takes ownership of the array: the caller must not change it any more. */
+  /**
+   * Takes ownership of the array, which the caller must no longer modify.
+   */
   public static Bytes wrap(byte[] bytes) {
     return new Bytes(bytes);
   }

@@ -1,21 +1,24 @@
 package io.escrowmq.spi.storage;
 
-/** Abilities an engine may lack. What every engine must do has no entry here. */
+/**
+ * The optional capabilities of an engine. Mandatory behavior is not listed here.
+ */
 public enum Capability {
   /**
-   * Calls {@link AppendListener} by itself; without it the broker polls {@link MessageLog#bounds}.
+   * The engine calls {@link AppendListener}. Without this capability, the broker polls {@link MessageLog#bounds}.
    */
   PUSH_NOTIFICATIONS,
   /**
    * Several servers may open the same store at once.
-   *
-   * @deprecated Nobody asks for it: such an engine gives a {@link SharedStore}.
+   * @deprecated Unused; such an engine provides a {@link SharedStore} instead.
    */
   @Deprecated
   SHARED,
   /** {@link Durability#REPLICATED} is available. */
   REPLICATION,
 
-  /** Takes a {@link WriteBatch#large} with up to {@link WriteBatch#MAX_LARGE_MUTATIONS}. */
+  /**
+   * The engine accepts a {@link WriteBatch#large} batch with up to {@link WriteBatch#MAX_LARGE_MUTATIONS} mutations.
+   */
   LARGE_BATCHES
 }

@@ -1,8 +1,7 @@
 package io.escrowmq.spi.storage;
 
 /**
- * A hold that was released or discarded, as long as that is remembered.
- *
+ * A released or discarded hold that is still within the decision retention.
  * @param status released or discarded
  */
 public record DecidedHold(HoldId id, HoldStatus status) {}

@@ -13,13 +13,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps everybody else away from a directory, for engines that own files. Other processes are kept
- * away by a lock on its file {@code LOCK}, which dies with this process.
- *
- * <p>Such a lock belongs to the process, and Unix gives it up when the process closes any
- * descriptor of the file (fcntl(2); {@link FileLock} warns of it). So who asks a second time in the
- * same process must be refused before it opens the file: by a system property, the one thing that
- * all class loaders of a process share.
+ * An exclusive lock on a directory, for engines that own files. Other processes are excluded by a lock on the file {@code LOCK}, which is released when this process exits. <p>A file lock belongs to the process, and Unix releases the lock when the process closes any descriptor of the file (fcntl(2); see the warning in {@link FileLock}). A second attempt in the same process must therefore be rejected before it opens the file. A system property is used for that, because all class loaders of a process share the system properties.
  */
 public final class DirectoryLock implements AutoCloseable {
 
@@ -35,9 +29,8 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Locks the directory, which is created if it does not exist.
-   *
-   * @throws StorageException.Unavailable if somebody else has it, or this process already does
+   * Locks the directory, creating it if necessary.
+   * @throws StorageException.Unavailable if this or another process already holds the lock
    */
   public static DirectoryLock take(Path directory) throws IOException {
     Files.createDirectories(directory);
@@ -58,7 +51,9 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  /** Gives the directory back. */
+  /**
+   * Releases the lock.
+   */
   @Override
   public void close() throws IOException {
     if (channel.isOpen()) {
@@ -90,7 +85,9 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  /** The same for every path that leads to the directory. */
+  /**
+   * Returns a key that is the same for every path to the directory.
+   */
   private static String identity(Path directory) throws IOException {
     Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
     return key == null ? directory.toRealPath().toString() : key.toString();

@@ -4,8 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The files an engine owns, as an interface, so that the contract kit can tear writes, fill the
- * disk and fail syncs. Thread-safe.
+ * An abstraction of an engine's file access, so that the contract kit can inject torn writes, a full disk and failed syncs. Thread-safe.
  */
 public interface Disk {
 
@@ -21,7 +20,9 @@ public interface Disk {
   /** Size in bytes of the file system that holds the directory. */
   long totalBytes(Path directory) throws IOException;
 
-  /** The operating system's files. */
+  /**
+   * Returns the real file system.
+   */
   static Disk real() {
     return RealDisk.INSTANCE;
   }

@@ -5,21 +5,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Held messages. Thread-safe. Reads may block for I/O. */
+/**
+ * Read access to held messages. Thread-safe. Reads may block for I/O.
+ */
 public interface Escrow {
 
-  /** The held message with its body, or empty if the id is not held now. */
+  /**
+   * Returns the held message with its body, or empty if the id is not currently held.
+   */
   Optional<HeldMessage> get(HoldId id);
 
-  /** What is known about an id: held, decided (within the decision retention), or unknown. */
+  /**
+   * Returns the status of an id: held, decided (within the decision retention), or unknown.
+   */
   HoldStatus status(HoldId id);
 
   /**
-   * Holds of the kind whose wake-up time lies before the time, in the order (wake-up time, id),
-   * beginning after the cursor.
-   *
+   * Returns the holds of the kind whose wake-up time is before the given time, ordered by wake-up time and id, starting after the cursor.
    * @param after the last entry of the previous page; empty for the first page
-   * @param beforeMs exclusive, milliseconds since the epoch
+   * @param beforeMs exclusive, in milliseconds since the epoch
    */
   List<HoldEntry> due(HoldKind kind, Optional<HoldEntry> after, long beforeMs, int limit);
 
@@ -27,13 +31,10 @@ public interface Escrow {
   List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit);
 
   /**
-   * Holds of the kind whose message has the word among its keys, in id order. Looks at a bounded
-   * number of holds, so that there may be more where nothing was found. An engine that knows the
-   * keys without reading each message does better than this.
-   *
-   * @param key one of the blank-separated words of the KEYS property
-   * @param after the hold after which to look; empty for all
-   * @param look most holds to look at, at least 1
+   * Returns the holds of the kind whose message has the key, in id order. Scans a bounded number of holds, so an empty result is not necessarily the last. An engine that can match keys without reading each message should override this method.
+   * @param key one of the space-separated words of the KEYS property
+   * @param after the hold after which to start; empty to start at the beginning
+   * @param look the maximum number of holds to scan, at least 1
    */
   default Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int look) {
     return Matches.among(
@@ -43,9 +44,8 @@ public interface Escrow {
   }
 
   /**
-   * What was found among some holds.
-   *
-   * @param next the last hold that was looked at: go on after it; empty if there are no more
+   * The matches among the scanned holds.
+   * @param next the last hold scanned, after which to continue; empty if there are no more holds
    */
   record Matches(List<HoldEntry> holds, Optional<HoldId> next) {
 
@@ -54,9 +54,8 @@ public interface Escrow {
     }
 
     /**
-     * Those of a page that are wanted.
-     *
-     * @param limit of the page: a shorter one is the last
+     * Filters a page of holds.
+     * @param limit the page size; a shorter page is the last
      */
     public static Matches among(List<HoldEntry> page, int limit, Predicate<HoldEntry> wanted) {
       return new Matches(
@@ -66,8 +65,7 @@ public interface Escrow {
   }
 
   /**
-   * Released and discarded holds that are still remembered, in id order, beginning after the id.
-   *
+   * Returns the released and discarded holds within the decision retention, in id order, starting after the id.
    * @param after the last id of the previous page; empty for the first page
    */
   List<DecidedHold> decided(Optional<HoldId> after, int limit);
@@ -75,6 +73,8 @@ public interface Escrow {
   /** Number of live holds by kind and target topic; pairs with no holds are absent. */
   Map<HoldGroup, Long> counts();
 
-  /** What {@link #counts()} counts by. */
+  /**
+   * The grouping key of {@link #counts()}.
+   */
   record HoldGroup(HoldKind kind, String topic) {}
 }

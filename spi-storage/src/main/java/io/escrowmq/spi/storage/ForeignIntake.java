@@ -1,8 +1,12 @@
 package io.escrowmq.spi.storage;
 
-/** An intake table in another database than the store's. */
+/**
+ * An intake table in a database other than the store's.
+ */
 public interface ForeignIntake extends IntakeTable {
 
-  /** Removes rows whose messages the store has. Rows that are gone are no failure. */
+  /**
+   * Deletes rows whose messages have been stored. Rows that no longer exist are ignored.
+   */
   void remove(MovedRows rows);
 }

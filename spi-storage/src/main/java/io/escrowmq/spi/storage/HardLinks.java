@@ -5,16 +5,17 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Second names of files that never change, for engines and backups that own files. */
+/**
+ * Creates hard links to immutable files, for engines and backups that own files.
+ */
 public final class HardLinks {
 
   private HardLinks() {}
 
   /**
-   * Gives a file another name.
-   *
-   * @return false if it cannot have one there: on another file system, or one without hard links
-   * @throws IOException if the directory of the new name cannot be written at all, or has the name
+   * Creates a hard link to a file.
+   * @return false if the link is on another file system, or the file system has no hard links
+   * @throws IOException if the link's directory is not writable or the name already exists
    */
   public static boolean link(Path file, Path name) throws IOException {
     try {
@@ -23,7 +24,7 @@ public final class HardLinks {
     } catch (UnsupportedOperationException e) {
       return false;
     } catch (FileSystemException e) {
-      // Its subclasses are plain refusals; itself is whatever else the system says of links.
+      // Subclasses report ordinary errors; the base class reports any other error about links.
       if (e.getClass() != FileSystemException.class) {
         throw e;
       }
@@ -32,7 +33,7 @@ public final class HardLinks {
   }
 
   /**
-   * True if a file has another name: deleting this one frees no room. Where nobody can say, false.
+   * Whether a file has another hard link, so that deleting this name frees no space. Returns false if the file system cannot tell.
    */
   public static boolean isShared(Path file) throws IOException {
     boolean known = file.getFileSystem().supportedFileAttributeViews().contains("unix");
@@ -42,7 +43,9 @@ public final class HardLinks {
         && names > 1;
   }
 
-  /** Gives a file another name, or copies it where it cannot have one. */
+  /**
+   * Creates a hard link to a file, or copies the file if a link is not possible.
+   */
   public static void linkOrCopy(Path file, Path name) throws IOException {
     if (!link(file, name)) {
       Files.copy(file, name);

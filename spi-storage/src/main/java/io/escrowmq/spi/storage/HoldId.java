@@ -24,7 +24,9 @@ public record HoldId(long high, long low) implements Comparable<HoldId> {
     return hex.toHexDigits(high) + hex.toHexDigits(low);
   }
 
-  /** Reads what {@link #toString()} wrote. */
+  /**
+   * Parses the output of {@link #toString()}.
+   */
   public static HoldId parse(String text) {
     if (text.length() != 2 * BYTES) {
       throw new IllegalArgumentException("a hold id has 32 hexadecimal digits: " + text);

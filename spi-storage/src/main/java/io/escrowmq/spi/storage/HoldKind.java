@@ -1,14 +1,24 @@
 package io.escrowmq.spi.storage;
 
-/** Who decides about a hold. The code is stored: never change or reuse one. */
+/**
+ * The kind of a hold, which determines how the hold is decided. The codes are stored, so never change or reuse a code.
+ */
 public enum HoldKind {
-  /** A transaction's decision releases or discards it; wake-ups are check-backs. */
+  /**
+   * Released or discarded by a transaction's decision. Wake-ups trigger check-backs.
+   */
   TRANSACTION(1),
-  /** Its delivery time releases it (delayed messages, retry back-off). */
+  /**
+   * Released at its delivery time (delayed messages, retry backoff).
+   */
   DELAY(2),
-  /** A transaction no longer asked automatically; takes the same decisions. */
+  /**
+   * A transaction that is no longer checked back automatically but can still be decided.
+   */
   PARKED(3),
-  /** One of several messages of a transaction, decided with it; has no wake-ups of its own. */
+  /**
+   * One message of a multi-message transaction. Decided with the transaction; has no wake-ups of its own.
+   */
   MEMBER(4);
 
   private final int code;

@@ -1,17 +1,20 @@
 package io.escrowmq.spi.storage;
 
 /**
- * How an {@link IntakeTable} stands.
- *
- * @param waitingRows committed rows that were not moved yet; counted up to {@link #MOST_COUNTED}
- * @param oldestMs age of the oldest of them, milliseconds; 0 if there is none
- * @param rejectedRows rows that were put aside because they can never be sent, up to the same
+ * The statistics of an {@link IntakeTable}.
+ * @param waitingRows the committed rows that have not been moved yet, counted up to {@link #MOST_COUNTED}
+ * @param oldestMs the age of the oldest waiting row in milliseconds; 0 if there is none
+ * @param rejectedRows the rows that were set aside because they can never be sent, counted up to the same limit
  */
 public record IntakeFigures(long waitingRows, long oldestMs, long rejectedRows) {
 
-  /** Counting more would cost more than it tells. */
+  /**
+   * The limit on row counts, which bounds the cost of counting.
+   */
   public static final int MOST_COUNTED = 100_000;
 
-  /** Nothing is known yet. */
+  /**
+   * The value before any statistics are available.
+   */
   public static final IntakeFigures NONE = new IntakeFigures(0, 0, 0);
 }

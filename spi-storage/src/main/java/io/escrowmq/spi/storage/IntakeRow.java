@@ -4,15 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 
 /**
- * A message as an application left it in an {@link IntakeTable}.
- *
- * @param id rises with every row; a lower one may become visible later than a higher one
- * @param orderingKey messages of one key keep their order; empty for none
- * @param deliverAtMs when it may be delivered, milliseconds since the epoch; 0 for at once
- * @param enqueuedAtMs when the application wrote it, milliseconds since the epoch
- * @param properties of the message, {@code KEYS} and {@code TAGS} among them
- * @param body its remaining bytes are the body
- * @param defect why the row is no message, for people; empty if it is one
+ * A message that an application has inserted into an {@link IntakeTable}.
+ * @param id increases with every row, but a lower id may become visible after a higher one
+ * @param orderingKey messages with the same key keep their order; empty for none
+ * @param deliverAtMs the earliest delivery time, in milliseconds since the epoch; 0 for immediate delivery
+ * @param enqueuedAtMs when the application wrote the row, in milliseconds since the epoch
+ * @param properties the message's properties, including {@code KEYS} and {@code TAGS}
+ * @param body the remaining bytes are the body
+ * @param defect a human-readable reason why the row is not a valid message; empty if the row is valid
  */
 public record IntakeRow(
     long id,

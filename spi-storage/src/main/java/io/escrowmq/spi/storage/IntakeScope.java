@@ -1,11 +1,10 @@
 package io.escrowmq.spi.storage;
 
 /**
- * Which rows of which intake table one store moves.
- *
- * @param schema of the table; empty for the one that the connection's URL names
- * @param part number of this store among those that divide the table, from 0
- * @param parts how many stores divide it; all rows of an ordering key belong to one part
+ * The rows of an intake table that one store moves.
+ * @param schema the table's schema; empty for the schema in the connection's URL
+ * @param part the index of this store among the stores that share the table, from 0
+ * @param parts the number of stores that share the table; all rows with the same ordering key belong to one part
  */
 public record IntakeScope(String schema, int part, int parts) {
 

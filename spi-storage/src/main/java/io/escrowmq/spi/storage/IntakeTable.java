@@ -4,43 +4,36 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A table of a relational database in which applications leave messages within their own
- * transactions. Whoever moves them removes them: there is no highest id to remember, because a row
- * with a lower id may be committed later.
- *
- * <p>Blocking. Used by one thread at a time, the counts excepted, which any may ask for. Methods
- * throw {@link StorageException.Unavailable}: retriable if the database does not answer, fatal if
- * an administrator has to do something, which the remedy says.
+ * A relational table into which applications insert messages within their own transactions. Moved rows are deleted instead of tracking the highest id, because a row with a lower id may be committed later. <p>Blocking. Used by one thread at a time, except that any thread may request the statistics. Methods throw {@link StorageException.Unavailable}: retriable if the database does not respond, and fatal if an administrator must act as the remedy describes.
  */
 public interface IntakeTable extends AutoCloseable {
 
   /**
-   * Checks that the table is there, that its version is known, that it may be read and that no
-   * other store moves its rows.
-   *
-   * @return a number that was drawn when the table was made, part of its messages' unique keys
+   * Checks that the table exists, has a known version, is readable, and is not being moved by another store.
+   * @return a random number chosen when the table was created, which is part of its messages' unique keys
    */
   long check();
 
   /**
-   * Committed rows in the order of their ids.
-   *
-   * @param maxBytes of bodies; one row is given whatever its size
+   * Reads committed rows in id order.
+   * @param maxBytes the limit on the total body size; one row is returned regardless of its size
    */
   List<IntakeRow> read(int maxRows, long maxBytes);
 
-  /** Puts a row aside that can never be sent, with the reason. Nothing happens if it is gone. */
+  /**
+   * Sets aside a row that can never be sent, with the reason. Does nothing if the row no longer exists.
+   */
   void reject(IntakeRow row, String reason);
 
   /**
-   * Waits until rows may have come, without promise: the caller reads again in any case.
-   *
-   * @param idle true if nothing came for a while: applications are asked to call then, if the
-   *     database can pass calls on
+   * Waits until new rows may be available. The caller must read again in any case.
+   * @param idle true if no rows have arrived for a while; applications are then asked to send a notification, if the database supports notifications
    */
   void await(Duration atMost, boolean idle);
 
-  /** Counts. */
+  /**
+   * Returns the table's statistics.
+   */
   IntakeFigures figures();
 
   @Override

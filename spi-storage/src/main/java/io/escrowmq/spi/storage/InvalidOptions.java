@@ -3,7 +3,9 @@ package io.escrowmq.spi.storage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Options that an engine cannot use: all of them at once. */
+/**
+ * Reports all invalid options of an engine at once.
+ */
 public final class InvalidOptions extends IllegalArgumentException {
 
   private static final long serialVersionUID = 1L;
@@ -15,7 +17,9 @@ public final class InvalidOptions extends IllegalArgumentException {
     this.reasons = new LinkedHashMap<>(reasons);
   }
 
-  /** Why, by option, each in a sentence that names it. */
+  /**
+   * Returns the reasons by option key. Each reason is a sentence that names the option.
+   */
   public Map<String, String> reasons() {
     return Map.copyOf(reasons);
   }

@@ -3,29 +3,33 @@ package io.escrowmq.spi.storage;
 import java.util.Map;
 import java.util.Optional;
 
-/** Care of a store. Thread-safe; everything may block for I/O. */
+/**
+ * Maintenance operations of a store. Thread-safe; all methods may block for I/O.
+ */
 public interface Maintenance {
 
   /**
-   * Forgets what the store's retention policy allows to forget now; live holds survive. What is old
-   * is told by {@link #clock()}, never by one look at the wall clock.
+   * Deletes the data that the store's retention policy allows to delete; live holds are kept. Age is determined by {@link #clock()}, never by a single reading of the wall clock.
    */
   void retain();
 
   /**
-   * Tells the engine who reads its queues. Until then nothing counts as read, and nothing goes
-   * early because a disk is nearly full.
+   * Registers the source of the queues' read positions. Until then no message counts as read, and none is deleted early because a disk is nearly full.
    */
   default Registration readBy(QueueReaders readers) {
     return () -> {};
   }
 
-  /** How old things in the store are; empty if the engine tells by the wall clock. */
+  /**
+   * Returns the clock that determines the age of stored data, or empty if the engine uses the wall clock.
+   */
   default Optional<RetentionClock> clock() {
     return Optional.empty();
   }
 
-  /** Bounds the work of the next start by persisting what is only in memory. */
+  /**
+   * Persists in-memory state, which bounds the recovery work at the next start.
+   */
   void checkpoint();
 
   /**
@@ -36,20 +40,19 @@ public interface Maintenance {
   Verification verify();
 
   /**
-   * Gauges and counters by name (kebab-case, unit last), for metrics. Cheap. Operators see two of
-   * them in charts where the engine knows them: {@code used-bytes}, what the store takes, and
-   * {@code free-bytes}, the room that is left to it.
+   * Returns gauges and counters by name (kebab-case, unit last), for metrics. Cheap. Two of them appear in operators' charts if the engine provides them: {@code used-bytes}, the size of the store, and {@code free-bytes}, the space still available to the store.
    */
   Map<String, Long> statistics();
 
-  /** Whether the store accepts writes, and if not, why and what to do. Cheap. */
+  /**
+   * Returns whether the store accepts writes and, if not, the reason and the remedy. Cheap.
+   */
   StorageHealth health();
 
   /**
-   * What a verification read.
-   *
-   * @param records records whose checksums were right
-   * @param bytes bytes they occupy
+   * The result of a verification.
+   * @param records the number of records with correct checksums
+   * @param bytes the total size of those records
    */
   record Verification(long records, long bytes) {}
 }

@@ -13,18 +13,21 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message: a read-only view of bytes in the canonical layout ({@link MessageFormat}). Accessors
- * decode on demand. Immutable as long as the bytes are, therefore thread-safe.
+ * A message, as a read-only view of bytes in the canonical layout ({@link MessageFormat}). Accessors decode on demand. Immutable and thread-safe, provided that the underlying bytes do not change.
  */
 public final class Message {
 
   /** The bits of a body's checksum that the layout keeps. */
   static final int STORED_CHECKSUM = 0x7FFFFFFF;
 
-  /** Never written, and given out as read-only views only. */
+  /**
+   * Never modified, and exposed only through read-only views.
+   */
   private final ByteBuffer bytes;
 
-  /** The properties where they are known as text: whoever built the message reads them again. */
+  /**
+   * The properties text if already known, cached because the code that builds a message reads the properties again.
+   */
   private final @Nullable String properties;
 
   private Message(ByteBuffer bytes) {
@@ -49,9 +52,8 @@ public final class Message {
   }
 
   /**
-   * A record that was just made: its lengths add up.
-   *
-   * @param properties what {@link #propertiesText()} would read
+   * Wraps a freshly encoded record without validating the lengths.
+   * @param properties the text that {@link #propertiesText()} would decode
    */
   static Message built(ByteBuffer record, String properties) {
     return new Message(record, properties);
@@ -67,7 +69,9 @@ public final class Message {
     return bytes.limit();
   }
 
-  /** A message with bytes of its own. */
+  /**
+   * Returns a copy that owns its bytes.
+   */
   public Message copy() {
     return new Message(writable());
   }
@@ -76,19 +80,25 @@ public final class Message {
     return ByteBuffer.allocate(size()).put(bytes()).flip();
   }
 
-  /** A copy that carries what the engine assigns. */
+  /**
+   * Returns a copy with the fields that the engine assigns.
+   */
   public Message stamped(long queueOffset, long position, long storeTimeMs) {
     ByteBuffer copy = writable();
     stamp(copy, queueOffset, position, storeTimeMs);
     return new Message(copy);
   }
 
-  /** A copy that says another queue number. */
+  /**
+   * Returns a copy with a different queue number.
+   */
   public Message withQueue(int queue) {
     return new Message(writable().putInt(MessageFormat.QUEUE, queue));
   }
 
-  /** A copy in another queue of the topic, stored by the server at another address. */
+  /**
+   * Returns a copy with a different queue number and store host.
+   */
   public Message withPlace(int queue, InetSocketAddress storeHost) {
     byte[] address = storeHost.getAddress().getAddress();
     int size = MessageFormat.hostSize(systemFlag(), MessageFormat.FLAG_STORE_HOST_V6);
@@ -105,7 +115,9 @@ public final class Message {
     return new Message(copy);
   }
 
-  /** A copy that says how often consumers gave it back. */
+  /**
+   * Returns a copy with a different reconsume count.
+   */
   public Message withReconsumeTimes(int times) {
     int at = MessageFormat.reconsumeTimesAt(systemFlag());
     return new Message(writable().putInt(at, times));
@@ -149,7 +161,9 @@ public final class Message {
     return bytes.getLong(MessageFormat.QUEUE_OFFSET);
   }
 
-  /** Address in the store; meaningful once visible. */
+  /**
+   * Position in the store; meaningful once visible.
+   */
   public long position() {
     return bytes.getLong(MessageFormat.POSITION);
   }
@@ -179,14 +193,15 @@ public final class Message {
     return host(MessageFormat.storeHostAt(systemFlag()), MessageFormat.FLAG_STORE_HOST_V6);
   }
 
-  /** How often consumers gave this message back. */
+  /**
+   * The number of times that consumers have sent this message back.
+   */
   public int reconsumeTimes() {
     return bytes.getInt(MessageFormat.reconsumeTimesAt(systemFlag()));
   }
 
   /**
-   * The half of the transaction handle that clients know as the commit log offset, for messages of
-   * a transaction; else 0.
+   * For a transactional message, the half of the transaction handle that clients know as the commit log offset; otherwise 0.
    */
   public long preparedTransactionOffset() {
     return bytes.getLong(MessageFormat.preparedOffsetAt(systemFlag()));
@@ -239,7 +254,9 @@ public final class Message {
     return property(MessageProperties.TAGS);
   }
 
-  /** A builder that starts with everything this message has. */
+  /**
+   * Returns a builder initialized from this message.
+   */
   public MessageBuilder toBuilder() {
     return new MessageBuilder()
         .queue(queueId())
@@ -254,7 +271,9 @@ public final class Message {
         .propertiesText(propertiesText());
   }
 
-  /** The checksum the wire format wants for a body: CRC-32 without the top bit. */
+  /**
+   * Returns the body checksum that the wire format requires: CRC-32 without the top bit.
+   */
   public static int crcOf(ByteBuffer body) {
     return checksum(body) & STORED_CHECKSUM;
   }

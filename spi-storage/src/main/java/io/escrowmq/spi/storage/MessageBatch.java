@@ -3,8 +3,7 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * The answer to a read. The messages' bytes are valid until {@link #close()}; take {@link
- * Message#copy()} to keep one longer. Not thread-safe.
+ * The result of a read. The messages' bytes are valid until {@link #close()}; use {@link Message#copy()} to keep a message longer. Not thread-safe.
  */
 public interface MessageBatch extends AutoCloseable {
 

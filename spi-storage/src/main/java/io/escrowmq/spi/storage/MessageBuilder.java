@@ -61,7 +61,9 @@ public final class MessageBuilder {
     return this;
   }
 
-  /** How often consumers gave this message back. */
+  /**
+   * The number of times that consumers have sent this message back.
+   */
   public MessageBuilder reconsumeTimes(int reconsumeTimes) {
     this.reconsumeTimes = reconsumeTimes;
     return this;
@@ -100,8 +102,7 @@ public final class MessageBuilder {
   }
 
   /**
-   * The same for a transaction whose handle is not known yet.
-   *
+   * Like {@link #build()}, for a transaction whose handle is not known yet.
    * @throws StorageException.TooLarge if the properties do not fit
    */
   public MessageDraft draft() {
@@ -140,7 +141,7 @@ public final class MessageBuilder {
       record.put((byte) topic.length);
     }
     record.put(topic).putShort((short) properties.length).put(properties);
-    // Read back: what cannot be written in UTF-8 is not kept.
+    // Decode the properties again, because UTF-8 encoding replaces invalid characters.
     return new MessageDraft(record.flip(), new String(properties, UTF_8), checksum);
   }
 

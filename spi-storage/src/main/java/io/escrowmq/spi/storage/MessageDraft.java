@@ -3,8 +3,7 @@ package io.escrowmq.spi.storage;
 import java.nio.ByteBuffer;
 
 /**
- * A message of a transaction that lacks only the handle of the transaction, so that it is encoded
- * once even if several handles are tried. For one thread at a time.
+ * An encoded transactional message that lacks only the transaction's handle, so that the message is encoded once even if several handles are tried. For use by one thread at a time.
  */
 public final class MessageDraft {
 
@@ -30,8 +29,7 @@ public final class MessageDraft {
   }
 
   /**
-   * The message with {@link Message#preparedTransactionOffset}. The first one has the bytes of this
-   * draft, each further one has its own.
+   * Returns the message with this {@link Message#preparedTransactionOffset}. The first result shares the bytes of this draft; later results are copies.
    */
   public Message withPreparedTransactionOffset(long offset) {
     ByteBuffer bytes = record;

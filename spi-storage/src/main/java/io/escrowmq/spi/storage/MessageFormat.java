@@ -1,9 +1,9 @@
 package io.escrowmq.spi.storage;
 
 /**
- * The canonical record layout: what official remoting clients decode from pull answers, so that a
- * pull is a copy and not a translation (source: the stored message layout of the Apache RocketMQ
- * 4.x and 5.x remoting protocol, {@code docs/formats/remoting.md}). Big-endian.
+ * The canonical record layout. Official remoting clients decode this layout from pull responses, so
+ * a pull copies records without translating them (source: the stored message layout of the Apache
+ * RocketMQ 4.x and 5.x remoting protocol, {@code docs/formats/remoting.md}). Big-endian.
  *
  * <pre>
  * 0  int32 total size            40 int64 born time ms
@@ -35,7 +35,7 @@ public final class MessageFormat {
   public static final int FLAG_TRANSACTION_COMMIT = 0x8;
 
   /**
-   * System flag bits that tell the transaction state; equals the roll-back state when all are set.
+   * The mask of the system flag bits for the transaction state. With both bits set, the state is rollback.
    */
   public static final int FLAG_TRANSACTION_MASK = 0xC;
 
@@ -45,24 +45,32 @@ public final class MessageFormat {
   /** System flag bit: the store host is an IPv6 address. */
   public static final int FLAG_STORE_HOST_V6 = 0x20;
 
-  /** Largest properties text in bytes. */
+  /**
+   * The maximum size of the properties text in bytes.
+   */
   public static final int MAX_PROPERTIES_BYTES = Short.MAX_VALUE;
 
   static final int TOTAL_SIZE = 0;
   static final int MAGIC = 4;
   static final int BODY_CRC = 8;
 
-  /** Where the queue number (4 bytes) lies. */
+  /**
+   * The byte offset of the queue number (4 bytes).
+   */
   public static final int QUEUE = 12;
 
   static final int FLAG = 16;
 
-  /** Where the queue offset (8 bytes) lies; the position (8 bytes) follows it. */
+  /**
+   * The byte offset of the queue offset (8 bytes), which is followed by the position (8 bytes).
+   */
   public static final int QUEUE_OFFSET = 20;
 
   static final int POSITION = 28;
 
-  /** Where the system flag (4 bytes) lies. */
+  /**
+   * The byte offset of the system flag (4 bytes).
+   */
   public static final int SYSTEM_FLAG = 36;
 
   static final int BORN_TIME = 40;
@@ -78,7 +86,9 @@ public final class MessageFormat {
     return (systemFlag & bit) == 0 ? V4_HOST : V6_HOST;
   }
 
-  /** Where the store time (8 bytes) lies in a record with this system flag. */
+  /**
+   * Returns the byte offset of the store time (8 bytes) in a record with this system flag.
+   */
   public static int storeTimeAt(int systemFlag) {
     return BORN_HOST + hostSize(systemFlag, FLAG_BORN_HOST_V6);
   }

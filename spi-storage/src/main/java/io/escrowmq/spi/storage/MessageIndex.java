@@ -3,7 +3,9 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds visible messages by what is in them. Thread-safe. Reads may block for I/O. */
+/**
+ * Finds visible messages by key or unique id. Thread-safe. Reads may block for I/O.
+ */
 public interface MessageIndex {
 
   /** Messages that match the query, newest store time first, as owned copies. */
@@ -11,19 +13,20 @@ public interface MessageIndex {
 
   /** Which property of the message is looked up. */
   enum Field {
-    /** One of the blank-separated words of the KEYS property. */
+    /**
+     * One of the space-separated words of the KEYS property.
+     */
     KEY,
     /** The UNIQ_KEY property, given by the client or the server. */
     UNIQUE_ID
   }
 
   /**
-   * A look-up.
-   *
-   * @param fromMs first store time of interest, inclusive
-   * @param toMs last store time of interest, inclusive
-   * @param limit most messages wanted, 1 to 1024
-   * @param continuation what the previous answer gave; empty for the first page
+   * An index query.
+   * @param fromMs the first store time, inclusive
+   * @param toMs the last store time, inclusive
+   * @param limit the maximum number of messages, 1 to 1024
+   * @param continuation the continuation of the previous result; empty for the first page
    */
   record Query(
       String topic,
@@ -34,7 +37,9 @@ public interface MessageIndex {
       int limit,
       Optional<Bytes> continuation) {
 
-    /** Whether a message has what is looked up; its time is not looked at. */
+    /**
+     * Whether a message matches the topic and the value. The time range is not checked.
+     */
     public boolean matches(Message message) {
       return message.topic().equals(topic)
           && switch (field) {
@@ -45,9 +50,8 @@ public interface MessageIndex {
   }
 
   /**
-   * What was found.
-   *
-   * @param continuation present if there is more: pass it on to go on; absent means complete
+   * A page of results.
+   * @param continuation present if there are more results; pass it to the next query
    */
   record Answer(List<Message> messages, Optional<Bytes> continuation) {
 

@@ -33,15 +33,21 @@ public final class MessageProperties {
   public static final String CORRELATION_ID = "CORRELATION_ID";
   public static final String REPLY_TO_CLIENT = "REPLY_TO_CLIENT";
 
-  /** Stands between a name and its value. */
+  /**
+   * Separates a name from its value.
+   */
   public static final char NAME_END = '\u0001';
 
-  /** Stands after a value; may be missing at the end of the text. */
+  /**
+   * Terminates a value; optional at the end of the text.
+   */
   public static final char VALUE_END = '\u0002';
 
   private MessageProperties() {}
 
-  /** All properties in the order of the text; of a repeated name the last value counts. */
+  /**
+   * Parses all properties in text order. If a name is repeated, the last value wins.
+   */
   public static Map<String, String> parse(String text) {
     Map<String, String> properties = new LinkedHashMap<>();
     int at = 0;
@@ -71,8 +77,8 @@ public final class MessageProperties {
   public static Optional<String> find(String text, String name) {
     int value = -1;
     int at = text.indexOf(name);
-    // Forward, although the last counts: most texts have the name once or not at all, and the JDK
-    // searches forward many characters at a time.
+    // Search forward although the last value wins: most texts contain the name at most once, and
+    // the JDK's forward search compares many characters at a time.
     while (at >= 0 && at + name.length() < text.length()) {
       int nameEnd = at + name.length();
       boolean whole = at == 0 || text.charAt(at - 1) == VALUE_END;
@@ -89,15 +95,16 @@ public final class MessageProperties {
   }
 
   /**
-   * The text with one property added at the end, leaving the others byte for byte as they are. An
-   * existing property of that name is overruled (readers take the last), not removed.
+   * Appends a property, leaving the other properties byte for byte unchanged. An existing property with that name is overridden (readers use the last value) but not removed.
    */
   public static String append(String text, String name, String value) {
     boolean ended = text.isEmpty() || text.charAt(text.length() - 1) == VALUE_END;
     return (ended ? text : text + VALUE_END) + name + NAME_END + value + VALUE_END;
   }
 
-  /** The text without any property of that name; the others stay byte for byte as they are. */
+  /**
+   * Removes all properties with that name, leaving the other properties byte for byte unchanged.
+   */
   public static String remove(String text, String name) {
     if (!text.contains(name)) {
       return text;

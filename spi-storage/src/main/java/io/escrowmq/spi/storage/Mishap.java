@@ -1,16 +1,19 @@
 package io.escrowmq.spi.storage;
 
-/** What may happen to a server or to its data. Ordered from the most to the least frequent. */
+/**
+ * A failure of a server or its storage. Ordered from most to least frequent.
+ */
 public enum Mishap {
   /**
-   * The server's process is killed; the machine goes on, and so does the database if there is one.
+   * The server's process is killed. The machine keeps running, and so does the database if there is one.
    */
   SERVER_KILL,
   /**
-   * The machine that keeps the data, or the database on it, stops at any moment and comes back with
-   * what its disks had confirmed: a power cut, a crash of the operating system.
+   * The machine that stores the data, or the database on that machine, stops abruptly and restarts with only the data that the disks had confirmed. Examples are a power cut and an operating system crash.
    */
   POWER_CUT,
-  /** The machine that keeps the data never comes back, nor do its disks. */
+  /**
+   * The machine that stores the data is lost permanently, together with its disks.
+   */
   NODE_LOSS
 }

@@ -3,13 +3,9 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * Rows of an {@link IntakeTable} that were read and go when their messages are in the store. Ids
- * alone do not name them: a database that goes on from a replica or a backup may give the ids of
- * its last rows a second time, to rows that were not read yet.
- *
- * @param ids of the rows
- * @param newestMs when the newest of them was enqueued, milliseconds since the epoch; a row that is
- *     younger is another one, whatever its id
+ * Identifies the rows of an {@link IntakeTable} that were read and are to be deleted once their messages are stored. Ids alone are not sufficient: a database that continues from a replica or a backup may reuse its latest ids for rows that have not been read.
+ * @param ids the ids of the rows
+ * @param newestMs when the newest of the rows was enqueued, in milliseconds since the epoch; a newer row is a different row, regardless of its id
  */
 public record MovedRows(List<Long> ids, long newestMs) {
 
@@ -17,7 +13,9 @@ public record MovedRows(List<Long> ids, long newestMs) {
     ids = List.copyOf(ids);
   }
 
-  /** What names these rows. */
+  /**
+   * Returns the identification of these rows.
+   */
   public static MovedRows of(List<IntakeRow> rows) {
     return new MovedRows(
         rows.stream().map(IntakeRow::id).toList(),

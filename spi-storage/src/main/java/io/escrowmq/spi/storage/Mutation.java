@@ -1,9 +1,7 @@
 package io.escrowmq.spi.storage;
 
 /**
- * One change of a {@link WriteBatch}. Preconditions ({@link Require}, {@link RequireHeld}, {@link
- * Fence}) are judged against the store as it was before the batch; the others take effect in the
- * order given, each seeing the ones before it.
+ * One change in a {@link WriteBatch}. Preconditions ({@link Require}, {@link RequireHeld}, {@link Fence}) are evaluated against the state of the store before the batch. The other mutations take effect in order, and each sees the effects of the previous ones.
  */
 public sealed interface Mutation {
 
@@ -15,38 +13,46 @@ public sealed interface Mutation {
   record Append(QueueId queue, Message message) implements Mutation {}
 
   /**
-   * The message becomes durable and stays invisible. Idempotent by id: an id that is already held,
-   * released or discarded changes nothing and says so in its {@link Outcome}.
-   *
-   * @param queue where the message appears when released; equals the message's topic and queue
-   *     number
-   * @param wakeAtMs when {@link Escrow#due} reports it, milliseconds since the epoch; {@link
-   *     #NEVER} for not at all
+   * Stores the message durably but keeps it invisible. Idempotent by id: if the id is already held, released or discarded, nothing changes and the {@link Outcome} reports that state.
+   * @param queue the queue in which the message appears when released; must equal the message's topic and queue number
+   * @param wakeAtMs when {@link Escrow#due} reports the hold, in milliseconds since the epoch; {@link #NEVER} for no wake-up
    * @param attributes opaque to the engine, at most {@link #MAX_ATTRIBUTES_BYTES}
    */
   record Hold(
       HoldId id, QueueId queue, Message message, HoldKind kind, long wakeAtMs, Bytes attributes)
       implements Mutation {
 
-    /** A wake-up time that never comes. */
+    /**
+     * The wake-up time of a hold that never wakes up.
+     */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Longest attributes in bytes. */
+    /**
+     * The maximum size of the attributes in bytes.
+     */
     public static final int MAX_ATTRIBUTES_BYTES = 1024;
 
-    /** What is held from this time on. */
+    /**
+     * Returns the entry that this mutation creates when applied at the given time.
+     */
     public HoldEntry entry(long heldAtMs) {
       return new HoldEntry(id, queue, kind, heldAtMs, wakeAtMs, attributes);
     }
   }
 
-  /** The held message becomes visible now, at its queue's next offset. */
+  /**
+   * Makes the held message visible at its queue's next offset.
+   */
   record Release(HoldId id) implements Mutation {}
 
-  /** The held message is gone. */
+  /**
+   * Deletes the held message.
+   */
   record Discard(HoldId id) implements Mutation {}
 
-  /** A new wake-up time, kind and attributes for a held message, without rewriting its body. */
+  /**
+   * Sets a new wake-up time, kind and attributes for a held message, without rewriting the body.
+   */
   record Reschedule(HoldId id, HoldKind kind, long wakeAtMs, Bytes attributes)
       implements Mutation {}
 
@@ -57,9 +63,7 @@ public sealed interface Mutation {
   record Delete(String table, Bytes key) implements Mutation {}
 
   /**
-   * Messages of the queue below the offset become unreadable, by address and by look-up too; never
-   * lowers the minimum. An offset beyond the end empties the queue, whose offsets go on where they
-   * were.
+   * Makes the queue's messages below the offset unreadable, also by position and by index lookup. Never lowers the minimum offset. An offset beyond the end empties the queue without changing its next offset.
    */
   record Trim(QueueId queue, long newMinOffset) implements Mutation {}
 
@@ -70,25 +74,23 @@ public sealed interface Mutation {
     public static final long ABSENT = 0;
   }
 
-  /** Precondition: the id is held now. Its outcome reports what it is instead. */
+  /**
+   * Precondition: the id is currently held. On failure, the outcome reports the actual state.
+   */
   record RequireHeld(HoldId id) implements Mutation {}
 
   /**
-   * Precondition: the lease of the scope still has this epoch; a scope that nobody ever acquired
-   * has none. A failure is {@link StorageException.Fenced}.
+   * Precondition: the scope's lease still has this epoch; a scope that was never acquired has no epoch. A failure is reported as {@link StorageException.Fenced}.
    */
   record Fence(String scope, long epoch) implements Mutation {}
 
   /**
-   * What another store knew, as it knew it: how a copy of a store is filled. Not for live traffic:
-   * the caller vouches for what the clock and the sequence of writes vouch for otherwise.
+   * Reproduces another store's data unchanged, to fill a copy of that store. Not for live traffic: the caller is responsible for the invariants that the clock and the write order normally guarantee.
    */
   sealed interface Restore extends Mutation {
 
     /**
-     * A queue that has never had a message will begin at this offset. Any other queue stays as it
-     * is, and the outcome says {@link Outcome.Result#NOT_APPLIED}.
-     *
+     * Sets the first offset of a queue that has never had a message. Any other queue is left unchanged, with the outcome {@link Outcome.Result#NOT_APPLIED}.
      * @param firstOffset not negative
      */
     record Begin(QueueId queue, long firstOffset) implements Restore {
@@ -101,25 +103,19 @@ public sealed interface Mutation {
     }
 
     /**
-     * An append that keeps the message's store time; offset and position are given as always. The
-     * times of a queue must not go back. A store's messages come in the order of their store time:
-     * the retention, which forgets the oldest writes first, relies on it.
-     *
+     * An append that keeps the message's store time; offset and position are assigned as usual. Store times must not decrease within a queue. Messages must be restored in store time order across the store, because retention deletes the oldest writes first.
      * @param message its topic and queue number must equal the queue's
      */
     record Visible(QueueId queue, Message message) implements Restore {}
 
     /**
-     * A hold that keeps the time it was first held at. Idempotent by id, as {@link Mutation.Hold}.
-     *
-     * @param entry its queue equals the message's topic and queue number
+     * A hold that keeps its original hold time. Idempotent by id, like {@link Mutation.Hold}.
+     * @param entry its queue must equal the message's topic and queue number
      */
     record Held(HoldEntry entry, Message message) implements Restore {}
 
     /**
-     * A decision that was made elsewhere, remembered as one made here. Idempotent by id: an id that
-     * is held, released or discarded here changes nothing and says so in its {@link Outcome}.
-     *
+     * Records a decision from another store as if it had been made in this store. Idempotent by id: if the id is already held, released or discarded here, nothing changes and the {@link Outcome} reports that state.
      * @param status released or discarded, with the time of the decision
      */
     record Decided(HoldId id, HoldStatus status) implements Restore {

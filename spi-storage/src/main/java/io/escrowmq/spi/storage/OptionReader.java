@@ -6,9 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Reads an engine's {@link StorageSettings#options options}. What is wrong with one is kept until
- * {@link #check}, and the default taken meanwhile. Options that nobody read do not exist. For one
- * thread.
+ * Reads an engine's {@link StorageSettings#options options}. An invalid value is recorded until {@link #check}, and the default is returned in its place. Options that were never read are reported as unknown. Not thread-safe.
  */
 public final class OptionReader {
 
@@ -20,37 +18,46 @@ public final class OptionReader {
   private final Map<String, String> wrong = new LinkedHashMap<>();
 
   /**
-   * Nothing read yet.
-   *
-   * @param engine its id, for messages
+   * Creates a reader.
+   * @param engine the engine's id, for error messages
    */
   public OptionReader(String engine, Map<String, String> options) {
     this.engine = engine;
     this.options = options;
   }
 
-  /** A text as it is. */
+  /**
+   * Reads a string unchanged.
+   */
   public String verbatim(String key, String ifAbsent) {
     known.add(key);
     return options.getOrDefault(key, ifAbsent);
   }
 
-  /** The same with the standard of the option. */
+  /**
+   * Reads a string unchanged, with the option's default.
+   */
   public String verbatim(StorageOption option) {
     return verbatim(option.key(), option.standard());
   }
 
-  /** A text without outer blanks. */
+  /**
+   * Reads a string without surrounding whitespace, with the option's default.
+   */
   public String text(StorageOption option) {
     return text(option.key(), option.standard());
   }
 
-  /** A text without outer blanks. */
+  /**
+   * Reads a string without surrounding whitespace.
+   */
   public String text(String key, String ifAbsent) {
     return verbatim(key, ifAbsent).strip();
   }
 
-  /** A whole number within a range, both ends included. */
+  /**
+   * Reads an integer within an inclusive range.
+   */
   public long number(String key, long ifAbsent, long least, long most) {
     String text = text(key, Long.toString(ifAbsent));
     try {
@@ -69,34 +76,38 @@ public final class OptionReader {
     return ifAbsent;
   }
 
-  /** The same with the standard of the option, which is a number, size or duration. */
+  /**
+   * Reads a number, size or duration within an inclusive range, with the option's default.
+   */
   public long number(StorageOption option, long least, long most) {
     return number(option.key(), Long.parseLong(option.standard()), least, most);
   }
 
-  /** The same for a small number. */
+  /**
+   * Reads an {@code int} within an inclusive range, with the option's default.
+   */
   public int integer(StorageOption option, int least, int most) {
     return (int) number(option, least, most);
   }
 
-  /** The same for a small number. */
+  /**
+   * Reads an {@code int} within an inclusive range.
+   */
   public int integer(String key, int ifAbsent, int least, int most) {
     return (int) number(key, ifAbsent, least, most);
   }
 
   /**
-   * An option has a value that cannot be used.
-   *
-   * @param why goes on after its name
+   * Records that an option has an invalid value.
+   * @param why the text that follows the option's name in the error message
    */
   public void refuse(String key, String why) {
     wrong.putIfAbsent(key, key + " " + why);
   }
 
   /**
-   * Ends the reading.
-   *
-   * @throws InvalidOptions if a value cannot be used, or an option does not exist
+   * Finishes reading and reports all errors.
+   * @throws InvalidOptions if a value is invalid or an option is unknown
    */
   public void check() {
     Set<String> unknown = new TreeSet<>(options.keySet());
@@ -108,7 +119,9 @@ public final class OptionReader {
     }
   }
 
-  /** Bytes as people write them, where that is exact. */
+  /**
+   * Formats a byte count with the largest unit that represents the count exactly.
+   */
   public static String size(long bytes) {
     int unit = bytes == 0 ? 0 : Math.min(Long.numberOfTrailingZeros(bytes) / 10, UNITS.length - 1);
     return (bytes >> (10 * unit)) + UNITS[unit];

@@ -1,16 +1,16 @@
 package io.escrowmq.spi.storage;
 
 /**
- * What one mutation did.
- *
+ * The result of one mutation.
  * @param result see {@link Result}
- * @param queueOffset offset given to an append or release (also when it was released earlier), else
- *     -1
- * @param position address of that message for {@link MessageLog#at}, else -1
+ * @param queueOffset the offset assigned to an append or a release, including an earlier release; otherwise -1
+ * @param position the position of that message for {@link MessageLog#at}; otherwise -1
  */
 public record Outcome(Result result, long queueOffset, long position) {
 
-  /** A plain success without an address. */
+  /**
+   * A success without an offset or position.
+   */
   public static final Outcome APPLIED = of(Result.APPLIED);
 
   /** The batch was rejected, so this mutation did nothing. */
@@ -18,17 +18,19 @@ public record Outcome(Result result, long queueOffset, long position) {
 
   /** The possible results. */
   public enum Result {
-    /** Took effect, or as a precondition: held true. */
+    /**
+     * The mutation took effect or, for a precondition, was satisfied.
+     */
     APPLIED,
     /**
-     * Nothing happened, because another precondition of the batch failed. In a rejected batch every
-     * mutation says so that is not itself a failed precondition. In an applied batch: a first
-     * offset came too late for its queue.
+     * The mutation had no effect because another precondition of the batch failed. In a rejected batch, every mutation that is not itself a failed precondition has this result. In an applied batch, this result means that a first offset was set on a queue that had already been used.
      */
     NOT_APPLIED,
     /** This table precondition failed. */
     PRECONDITION_FAILED,
-    /** The id is held already (answer to a repeated hold). */
+    /**
+     * The id is already held (the result of a repeated hold).
+     */
     ALREADY_HELD,
     /** The id was released earlier; offset and position are those of that release. */
     ALREADY_RELEASED,
@@ -38,12 +40,16 @@ public record Outcome(Result result, long queueOffset, long position) {
     UNKNOWN
   }
 
-  /** An outcome without an address. */
+  /**
+   * Returns an outcome without an offset or position.
+   */
   public static Outcome of(Result result) {
     return new Outcome(result, -1, -1);
   }
 
-  /** What somebody is told who wants to hold or to decide an id of which this is known. */
+  /**
+   * Returns the outcome of an attempt to hold or decide an id that has this status.
+   */
   public static Outcome of(HoldStatus status) {
     return switch (status.state()) {
       case HELD -> of(Result.ALREADY_HELD);
@@ -54,7 +60,9 @@ public record Outcome(Result result, long queueOffset, long position) {
     };
   }
 
-  /** A message became visible at this address. */
+  /**
+   * Returns the outcome for a message that became visible at this offset and position.
+   */
   public static Outcome appended(long queueOffset, long position) {
     return new Outcome(Result.APPLIED, queueOffset, position);
   }

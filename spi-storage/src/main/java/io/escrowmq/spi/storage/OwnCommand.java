@@ -7,14 +7,13 @@ import java.security.CodeSource;
 import java.util.Optional;
 
 /**
- * How the command of this product is typed on this machine. Every text in the code names it as the
- * manual does, {@code ./mq}; errors, findings and log lines put in what can be typed here. The
- * command tells it to the programs that it runs, by the variable {@code MQ_COMMAND}. A server that
- * was started without it looks whether it is in an installation.
+ * The way to invoke this product's command on this machine. All texts in the code write the command as {@code ./mq}, like the manual; errors, findings and log lines substitute the local form. The command passes that form to the programs that it starts in the variable {@code MQ_COMMAND}. A server started without the variable checks whether it is running from an installation.
  */
 public final class OwnCommand {
 
-  /** As all texts name it. */
+  /**
+   * The form used in all texts.
+   */
   public static final String IN_TEXTS = "./mq";
 
   private static final String HERE =
@@ -34,12 +33,16 @@ public final class OwnCommand {
     return Optional.of(command.normalize()).filter(Files::isExecutable).map(Path::toString);
   }
 
-  /** The command itself, for example {@code mq}. */
+  /**
+   * Returns the local form of the command, for example {@code mq}.
+   */
   public static String here() {
     return HERE;
   }
 
-  /** The text with what can be typed here. */
+  /**
+   * Returns the text with the command replaced by its local form.
+   */
   public static String in(String text) {
     return in(text, HERE);
   }

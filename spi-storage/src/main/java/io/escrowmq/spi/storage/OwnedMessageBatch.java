@@ -2,7 +2,9 @@ package io.escrowmq.spi.storage;
 
 import java.util.List;
 
-/** Messages whose bytes the garbage collector owns. */
+/**
+ * A batch of messages on the Java heap.
+ */
 record OwnedMessageBatch(List<Message> messages, QueueBounds bounds) implements MessageBatch {
 
   @Override

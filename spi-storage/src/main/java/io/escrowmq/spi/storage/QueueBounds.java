@@ -1,10 +1,9 @@
 package io.escrowmq.spi.storage;
 
 /**
- * What a queue holds: offsets {@code min} (inclusive) to {@code max} (exclusive).
- *
- * @param min first readable offset
- * @param max the offset the next message will get
+ * The offset range of a queue: {@code min} (inclusive) to {@code max} (exclusive).
+ * @param min the first readable offset
+ * @param max the offset that the next message will get
  */
 public record QueueBounds(long min, long max) {
 
@@ -16,7 +15,9 @@ public record QueueBounds(long min, long max) {
     return max - min;
   }
 
-  /** Number of readable messages from an offset on: what was deleted is nobody's to read. */
+  /**
+   * Returns the number of readable messages from an offset on, excluding deleted messages.
+   */
   public long sizeFrom(long offset) {
     return Math.max(0, max - Math.max(offset, min));
   }

@@ -4,13 +4,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Who reads the queues of a store. Engines do not know consumer groups, but what no group has read
- * yet must not go only because a disk is full. Thread-safe; may block, and read and write the
- * store.
+ * Provides the read positions of a store's queues. Engines do not know about consumer groups, but must not delete unread messages only because a disk is full. Thread-safe; may block, and may read and write the store.
  */
 public interface QueueReaders {
 
-  /** Nothing is known: then nothing counts as read. */
+  /**
+   * The default, under which no message counts as read.
+   */
   QueueReaders UNKNOWN =
       new QueueReaders() {
 
@@ -21,21 +21,18 @@ public interface QueueReaders {
 
         @Override
         public void forgotten(Map<QueueId, QueueBounds> messages) {
-          // Nobody wants to know.
+          // There is no reader to notify.
         }
       };
 
   /**
-   * For each of these queues the offset up to which everybody who reads it has read. Where a queue
-   * is missing, nothing was read. Only what lies before may go early when a disk is nearly full.
+   * Returns, for each of these queues, the offset up to which all readers have read. A queue that is absent from the result counts as unread. Only messages before that offset may be deleted early when a disk is nearly full.
    */
   Map<QueueId, Long> readUntil(Set<QueueId> queues);
 
   /**
-   * The retention has deleted these messages, for their age, for the size of the store or because a
-   * disk is nearly full.
-   *
-   * @param messages by queue the offsets from {@code min} to before {@code max}
+   * Reports that retention has deleted these messages, because of their age, the size of the store or a nearly full disk.
+   * @param messages the deleted offsets by queue, from {@code min} (inclusive) to {@code max} (exclusive)
    */
   void forgotten(Map<QueueId, QueueBounds> messages);
 }

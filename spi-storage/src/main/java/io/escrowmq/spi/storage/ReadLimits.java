@@ -1,10 +1,9 @@
 package io.escrowmq.spi.storage;
 
 /**
- * Where a read stops.
- *
+ * The limits of one read.
  * @param maxMessages at least 1
- * @param maxBytes reached by at most one message too many when that message is the first
+ * @param maxBytes the size limit, which only the first message may exceed
  */
 public record ReadLimits(int maxMessages, int maxBytes) {
 

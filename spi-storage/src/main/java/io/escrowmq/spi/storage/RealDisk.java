@@ -25,7 +25,9 @@ enum RealDisk implements Disk {
     }
   }
 
-  /** Asked several times a second. Only the second way says why, but it reads all mounts first. */
+  /**
+   * Called several times per second. The {@code FileStore} API reports errors but reads all mounts first, so it is only the fallback.
+   */
   @Override
   public long usableBytes(Path directory) throws IOException {
     long bytes = directory.toFile().getUsableSpace();

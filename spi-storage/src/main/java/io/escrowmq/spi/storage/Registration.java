@@ -1,11 +1,13 @@
 package io.escrowmq.spi.storage;
 
-/** Undoes a registration. */
+/**
+ * A handle that cancels a registration.
+ */
 @FunctionalInterface
 public interface Registration extends AutoCloseable {
 
   /**
-   * After it returns the listener is not called again (a call under way may finish). Idempotent.
+   * Cancels the registration. After this method returns, the listener is not called again, but a call in progress may finish. Idempotent.
    */
   @Override
   void close();

@@ -14,24 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells how old things in a store are, by time that was seen to pass while the store was open. What
- * the wall clock shows makes nothing old: it may be wrong at a start, and again at the next one.
- *
- * <p>Time is counted by the monotonic clock and kept in the store, over restarts and changes of the
- * server. Marks say how far the store's own time was when so much had passed: what is stamped with
- * an earlier time was there by then. Between two marks the stamps are believed if both clocks agree
- * on the time between them. Time during which the store was closed does not count. Thread-safe;
- * blocks for reads and writes of the store.
+ * Determines the age of stored data from the time observed to pass while the store was open. The wall clock alone never ages data, because it may be wrong at any start. <p>Elapsed time is measured with the monotonic clock and persisted in the store, so it survives restarts and changes of server. Each mark records the store time at a given elapsed time; all data with an earlier timestamp existed by then. Between two marks, timestamps are trusted only if both clocks agree on the length of the interval. Time during which the store was closed does not count. Thread-safe; blocks for reads and writes of the store.
  */
 public final class RetentionClock {
 
-  /** The table that it is kept in. */
+  /**
+   * The table in which the clock is persisted.
+   */
   public static final String TABLE = "retention-clock";
 
   private static final Logger LOG = LoggerFactory.getLogger(RetentionClock.class);
   private static final Bytes SEEN = Bytes.utf8("seen");
 
-  /** So much may two clocks drift apart, or a restart take, before it matters. */
+  /**
+   * The tolerated difference between the two clocks, from drift or a restart.
+   */
   private static final long TOLERANCE_MS = 10_000;
 
   private static final Duration WORTH_SAYING = Duration.ofMinutes(10);
@@ -48,14 +45,15 @@ public final class RetentionClock {
   private long seenAtNanos;
   private long version = UNREAD;
 
-  /** True until the time since this clock began was added to what the store says. */
+  /**
+   * True until the time since this instance was created has been added to the persisted value.
+   */
   private boolean unnoted = true;
 
   /**
-   * A point in the store's life.
-   *
-   * @param seenMs time that had passed
-   * @param storeMs what was written later has this store time or a later one
+   * A pair of elapsed time and store time.
+   * @param seenMs the observed elapsed time
+   * @param storeMs a lower bound for the store time of later writes
    */
   private record Mark(long seenMs, long storeMs) {
 
@@ -66,10 +64,9 @@ public final class RetentionClock {
   }
 
   /**
-   * The clock of a store that was just opened.
-   *
-   * @param storeMs store time of its last write; 0 if there was none
-   * @param writer writes to it, as {@link Storage#write}
+   * Creates the clock of a newly opened store.
+   * @param storeMs the store time of the last write; 0 if there was none
+   * @param writer writes to the store, like {@link Storage#write}
    */
   public RetentionClock(
       TimeSource time,
@@ -86,8 +83,7 @@ public final class RetentionClock {
   }
 
   /**
-   * Notes how much time has passed, in the store: to be called before each run of the retention. A
-   * store that takes no writes loses this only if it is closed before the next call.
+   * Persists the elapsed time. Must be called before each retention run. If the store rejects the write, the elapsed time is lost only if the store closes before the next call.
    */
   public synchronized void look() {
     read();
@@ -107,7 +103,7 @@ public final class RetentionClock {
       version = tables.get(TABLE, SEEN).map(TableRow::version).orElse(UNREAD);
       add(new Mark(now.seenMs, receipt.storeTimeMs()));
     } catch (CompletionException | StorageException e) {
-      LOG.debug("how much time the store has seen is noted later", e);
+      LOG.debug("could not persist the retention clock; will retry later", e);
     }
   }
 
@@ -116,13 +112,14 @@ public final class RetentionClock {
     Duration unseen = Duration.ofMillis(now.storeMs - last.storeMs - (now.seenMs - last.seenMs));
     if (unseen.compareTo(WORTH_SAYING) > 0) {
       LOG.warn(
-          "the clock is {} further than the time that this store has seen pass. Put it right if it"
-              + " is wrong. Nothing is deleted for that: messages are kept so much longer",
+          "the clock is {} further than the time that this store has seen pass. Correct the" + " clock if it is wrong. No messages are deleted early: they are kept that much" + " longer",
           unseen.truncatedTo(ChronoUnit.MINUTES));
     }
   }
 
-  /** Another server has the store: the time until the next call of something else is not seen. */
+  /**
+   * Stops counting because another server owns the store. The time until the next call of another method is not counted.
+   */
   public synchronized void pause() {
     seenAtNanos = time.nanos();
     unnoted = false;
@@ -130,8 +127,7 @@ public final class RetentionClock {
   }
 
   /**
-   * The store time before which everything was written at least so long ago, milliseconds since the
-   * epoch.
+   * Returns a store time, in milliseconds since the epoch, such that everything written before it has at least the given age.
    */
   public synchronized long storedBefore(Duration age) {
     read();
@@ -139,7 +135,7 @@ public final class RetentionClock {
     long wantedMs = now.seenMs - age.toMillis();
     Mark before = marks.getFirst();
     if (wantedMs < before.seenMs) {
-      // Older than this clock: nothing but the stamps tells.
+      // Before the first mark, only the timestamps are available.
       return before.storeMs - (before.seenMs - wantedMs);
     }
     Mark after = now;
@@ -155,25 +151,31 @@ public final class RetentionClock {
         : before.storeMs;
   }
 
-  /** A store time that what is written now does not lie before. Never blocks. */
+  /**
+   * Returns a lower bound for the store time of new writes. Never blocks.
+   */
   public long reachedMs() {
     return reachedMs;
   }
 
-  /** As far as it can be told without a write. */
+  /**
+   * Estimates the current mark without a write.
+   */
   private Mark now() {
     long passedMs = TimeUnit.NANOSECONDS.toMillis(time.nanos() - seenAtNanos);
     return new Mark(seenMs + passedMs, Math.max(marks.getLast().storeMs, time.nowMs()));
   }
 
-  /** Takes over what another server has noted, or this one before it was closed. */
+  /**
+   * Loads the state persisted by another server, or by this server before the store was closed.
+   */
   private void read() {
     Optional<TableRow> row = tables.get(TABLE, SEEN);
     if (row.isEmpty() || row.get().version() == version) {
       return;
     }
     if (!unnoted) {
-      // Somebody else counted in between.
+      // Another server has counted the time in between.
       seenAtNanos = time.nanos();
     }
     unnoted = false;
@@ -195,14 +197,15 @@ public final class RetentionClock {
 
   private void add(Mark mark) {
     List<Mark> kept = new ArrayList<>(marks);
-    // By a clock that was put back before anything was written.
+    // Drop marks from a clock that was set back before anything was written.
     kept.removeIf(earlier -> earlier.storeMs > mark.storeMs);
     while (kept.size() > 1 && isBetween(kept.get(kept.size() - 2), kept.getLast(), mark)) {
       kept.removeLast();
     }
     kept.add(mark);
     if (kept.size() > MOST_MARKS) {
-      // Every second one of the older half: what lies between counts as younger than it is.
+      // Drop every second mark of the older half. Data between the remaining marks may then count
+      // as younger than it is.
       for (int i = MOST_MARKS / 2; i > 0; i -= 2) {
         kept.remove(i);
       }
@@ -211,7 +214,9 @@ public final class RetentionClock {
     reachedMs = mark.storeMs;
   }
 
-  /** True if the middle one tells nothing that the others do not. */
+  /**
+   * Whether the middle mark adds no information to the other two.
+   */
   private static boolean isBetween(Mark first, Mark middle, Mark last) {
     boolean stood = first.storeMs == last.storeMs;
     return stood || first.agreesWith(middle) && middle.agreesWith(last) && first.agreesWith(last);

@@ -4,34 +4,37 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The servers that share a store. Blocking, thread-safe. Every method throws {@link
- * StorageException.Unavailable} if the store does not answer.
+ * The registry of the servers that share a store. Blocking and thread-safe. Every method throws {@link StorageException.Unavailable} if the store does not respond.
  */
 public interface ServerRegister {
 
-  /** The servers whose last {@link #announce} has not run out, by name. */
+  /**
+   * Returns the servers whose last {@link #announce} has not expired, ordered by name.
+   */
   List<ServerState> servers();
 
-  /** Says that this server is there, for so long. */
+  /**
+   * Registers this server as alive for the given time.
+   */
   void announce(ServerState self, Duration timeToLive);
 
-  /** Takes back what {@link #announce} said. */
+  /**
+   * Removes the registration made by {@link #announce}.
+   */
   void leave(String server);
 
   /**
-   * A server that is there.
-   *
-   * @param name of its process
-   * @param address of its name server, {@code host:port}
-   * @param http of its admin API, {@code host:port}; empty if it has none yet
-   * @param takesShards false while it should be given none, because it cannot open them
+   * A live server.
+   * @param name the name of the server's process
+   * @param address the address of its name server, {@code host:port}
+   * @param http the address of its admin API, {@code host:port}; empty if not yet available
+   * @param takesShards false while the server cannot open shards and should be assigned none
    */
   record ServerState(String name, String address, String http, boolean takesShards) {}
 
   /**
-   * Whether this server does not hear what the others do, as most of them are silent to it. Cheap.
-   *
-   * @return false where servers hear of each other by the database, which answers or throws
+   * Whether this server has lost contact with most of the other servers. Cheap.
+   * @return false if servers discover each other through the database, which either responds or throws
    */
   default boolean isCutOff() {
     return false;

@@ -3,38 +3,32 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * What commands can do with the files of an engine whose stores are opened by several servers
- * together: one shard at a time, while no server runs. Stateless; blocks.
+ * Offline access for commands to the files of an engine whose stores are opened by several servers together. Works on one shard at a time, while no server is running. Stateless and blocking.
  */
 public interface ShardFiles {
 
-  /** The shards that have files there, ascending. Creates nothing. */
+  /**
+   * Returns the shards that have files, in ascending order. Creates nothing.
+   */
   List<Integer> present(StorageSettings settings);
 
   /**
-   * Opens a shard to read it. It refuses writes, and its health is {@link
-   * StorageHealth.State#READ_ONLY} for that reason.
-   *
-   * @throws StorageException as {@link StorageProvider#open} does; also if this server was stopped
-   *     before it had everything
+   * Opens a shard for reading. The shard rejects writes and reports the health {@link StorageHealth.State#READ_ONLY}.
+   * @throws StorageException as for {@link StorageProvider#open}; also if this server was stopped before it had all the data
    */
   Storage read(StorageSettings settings, StorageContext context, int shard);
 
   /**
-   * Opens a shard to fill it, on the one server that the others will get everything from. It may be
-   * opened again until a server has.
-   *
-   * @throws StorageException as {@link StorageProvider#open} does; also if a server has opened it
+   * Opens a shard for filling, on the one server from which the others will replicate. The shard can be reopened in this way until a server has opened it.
+   * @throws StorageException as for {@link StorageProvider#open}; also if a server has opened the shard
    */
   Storage fill(StorageSettings settings, StorageContext context, int shard);
 
   /**
-   * Begins a shard with the files of another engine's store, as if they had been copied. Where both
-   * are in one file system, most of them are links.
-   *
-   * @param engine whose files they are
-   * @return false if only that engine can use them: nothing happened
-   * @throws StorageException as {@link #fill} does; also if the shard has files
+   * Initializes a shard from the files of another engine's store, as if the files had been copied. On the same file system, most files are hard links.
+   * @param engine the engine that wrote the files
+   * @return false if only that engine can use the files; nothing changed
+   * @throws StorageException as for {@link #fill}; also if the shard already has files
    */
   boolean take(String engine, Snapshots.OfFiles files, StorageSettings settings, int shard);
 }

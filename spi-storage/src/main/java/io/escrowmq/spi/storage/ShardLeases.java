@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The leases of a {@link SharedStore}. Times are judged by the store's clock alone. Blocking,
- * thread-safe. Every method throws {@link StorageException.Unavailable} if the store does not
- * answer.
+ * The leases of a {@link SharedStore}. Expiry is determined only by the store's clock. Blocking and thread-safe. Every method throws {@link StorageException.Unavailable} if the store does not respond.
  */
 public interface ShardLeases {
 
@@ -15,36 +13,34 @@ public interface ShardLeases {
   List<ShardState> shards();
 
   /**
-   * Takes a shard that nobody has a current lease of.
-   *
-   * @param server name of this server's process, never used by another process
+   * Acquires a shard that has no current lease.
+   * @param server the name of this server's process, never used by another process
    */
   Optional<ShardLease> acquire(int shard, String server, Duration timeToLive);
 
   /**
-   * Extends a lease, also one that has run out, unless another server took the shard since.
-   *
-   * @param address where clients reach the shard, {@code host:port}; empty while it is being opened
-   * @return false if the shard is another's
+   * Extends a lease, even an expired one, unless another server has since acquired the shard.
+   * @param address the address at which clients reach the shard, {@code host:port}; empty while the shard is being opened
+   * @return false if another server owns the shard
    */
   boolean renew(ShardLease lease, String address, Duration timeToLive);
 
-  /** Gives a lease back early; nothing happens if it was lost already. */
+  /**
+   * Releases a lease early. Does nothing if the lease was already lost.
+   */
   void release(ShardLease lease);
 
   /**
-   * The right to open a shard.
-   *
-   * @param epoch rises with every acquisition of the shard, never repeats
+   * A lease that permits opening a shard.
+   * @param epoch increases with every acquisition of the shard and never repeats
    */
   record ShardLease(int shard, String server, long epoch) {}
 
   /**
-   * A shard's newest lease.
-   *
-   * @param server empty if it was given back or never taken
-   * @param address where clients reach it; empty while nobody serves it
-   * @param current false if the lease has run out
+   * A shard's latest lease.
+   * @param server empty if the lease was released or never acquired
+   * @param address the address at which clients reach the shard; empty while the shard is not served
+   * @param current false if the lease has expired
    */
   record ShardState(int shard, String server, long epoch, String address, boolean current) {
 

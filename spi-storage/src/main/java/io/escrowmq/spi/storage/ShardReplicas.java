@@ -5,12 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The servers that keep a copy of a shard each, where a {@link SharedStore} replicates by itself.
- *
- * @param shard its number
+ * The replicas of a shard, for a {@link SharedStore} with built-in replication.
+ * @param shard the shard number
  * @param replicas in the order of the settings
- * @param refusals members that would take no messages if they led, each with the reason, for
- *     example that its disk is full
+ * @param refusals the members that would reject messages as leader, each with the reason, such as a full disk
  */
 public record ShardReplicas(int shard, List<Replica> replicas, Map<String, String> refusals) {
 
@@ -19,38 +17,50 @@ public record ShardReplicas(int shard, List<Replica> replicas, Map<String, Strin
     refusals = Map.copyOf(refusals);
   }
 
-  /** All members take messages. */
+  /**
+   * Creates an instance in which all members accept messages.
+   */
   public ShardReplicas(int shard, List<Replica> replicas) {
     this(shard, replicas, Map.of());
   }
 
-  /** The one that leads, if the others know it. */
+  /**
+   * Returns the leader, if known.
+   */
   public Optional<Replica> leader() {
     return replicas.stream().filter(replica -> replica.role() == Role.LEADER).findFirst();
   }
 
-  /** What a replica is to the others. */
+  /**
+   * The role of a replica.
+   */
   public enum Role {
-    /** Decides what is written, and serves the shard; has a vote. */
+    /**
+     * Orders the writes and serves the shard. Votes.
+     */
     LEADER,
-    /** Confirms what the leader writes; has a vote. */
+    /**
+     * Acknowledges the leader's writes. Votes.
+     */
     FOLLOWER,
-    /** Has no vote until it has the whole shard. */
+    /**
+     * Does not vote until it has replicated the whole shard.
+     */
     JOINING,
-    /** No leader says. */
+    /**
+     * No leader has reported the role.
+     */
     UNKNOWN
   }
 
   /**
-   * One copy, or a witness: a member that votes and keeps the last part of the log, and has no
-   * copy.
-   *
-   * @param member the address at which members speak to each other
-   * @param server name of its process; empty while it is silent
-   * @param connected false if the leader, or without one this server, has not heard of it lately
-   * @param behindBytes of the log that it lacks, at its last word; -1 if no leader says
-   * @param behindMs since when it has not been up to date; -1 if no leader says
-   * @param witness true if it keeps no copy, and never serves the shard
+   * A replica or a witness. A witness votes and keeps the tail of the log, but has no copy of the store.
+   * @param member the address that members use to communicate
+   * @param server the name of the member's process; empty while the member is unreachable
+   * @param connected false if the leader, or this server when there is no leader, has not heard from the member recently
+   * @param behindBytes the member's lag in log bytes at its last report; -1 if no leader reports it
+   * @param behindMs how long the member has been lagging; -1 if no leader reports it
+   * @param witness true if the member keeps no copy and never serves the shard
    */
   public record Replica(
       String member,
@@ -61,7 +71,9 @@ public record ShardReplicas(int shard, List<Replica> replicas, Map<String, Strin
       long behindMs,
       boolean witness) {
 
-    /** Of a member that keeps a copy. */
+    /**
+     * Creates a replica that is not a witness.
+     */
     public Replica(
         String member,
         String server,

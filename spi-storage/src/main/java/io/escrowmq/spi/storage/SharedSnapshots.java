@@ -6,14 +6,14 @@ import java.util.Optional;
 @FunctionalInterface
 public interface SharedSnapshots {
 
-  /** Of a store that has means of its own for that, as a database does. */
+  /**
+   * The value for a store that has its own backup mechanism, such as a database.
+   */
   SharedSnapshots NONE = Optional::empty;
 
   /**
-   * All shards, each with everything that was acknowledged before the call that takes the snapshot,
-   * whichever server serves it. Each shard has a moment of its own within that call.
-   *
-   * @return empty if the store is not backed up by its servers
+   * Returns snapshots of all shards, regardless of which server serves them. Each shard includes every write acknowledged before the call that takes the snapshot, and is captured at its own moment within that call.
+   * @return empty if the servers do not back up this store
    */
   Optional<Snapshots> ofAllShards();
 }

@@ -3,78 +3,72 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * One database that several servers use at once, divided into shards. Each shard is a complete
- * {@link Storage} of its own; at any time one server at most may write to it: the one whose lease
- * is the newest. A lease decides who may open a shard; the fencing that makes a late write of an
- * earlier owner impossible is inside the store.
- *
- * <p>Times are judged by the store's clock alone. Blocking, thread-safe. Every method throws {@link
- * StorageException.Unavailable} if the database does not answer.
+ * A database that several servers use concurrently, divided into shards. Each shard is a complete {@link Storage}, and only the server with the latest lease may write to it. The lease determines which server may open a shard; fencing inside the store rejects late writes from a previous owner. <p>Expiry is determined only by the store's clock. Blocking and thread-safe. Every method throws {@link StorageException.Unavailable} if the database does not respond.
  */
 public interface SharedStore extends AutoCloseable {
 
-  /** Who may open which shard. */
+  /**
+   * Returns the shard leases.
+   */
   ShardLeases leases();
 
-  /** Which servers are there. */
+  /**
+   * Returns the registry of live servers.
+   */
   ServerRegister register();
 
   /**
-   * Opens the shard under a lease. What an earlier owner still does is fenced off from here on.
-   *
-   * @throws StorageException.Unavailable if the lease is not the newest any more
+   * Opens the shard under a lease and fences any previous owner.
+   * @throws StorageException.Unavailable if the lease is no longer the latest
    */
   Storage open(ShardLeases.ShardLease lease);
 
-  /** Reads rows of any shard, whoever owns it. What it reads may be replaced a moment later. */
+  /**
+   * Reads the rows of any shard, regardless of its owner. The results may become stale immediately.
+   */
   Tables tables(int shard);
 
   /**
-   * Who decides where a shard is served.
-   *
-   * @return false: the servers divide the shards among themselves. True: the store does, because a
-   *     shard can only be served where its leader is; a server then takes at once what {@link
-   *     ShardLeases#acquire} gives it, and gives one up only when {@link #isWantedElsewhere} says
-   *     so
+   * Whether the store decides where each shard is served.
+   * @return false if the servers divide the shards among themselves; true if the store decides, because a shard can be served only by its leader. A server then immediately takes any shard that {@link ShardLeases#acquire} grants, and releases a shard only when {@link #isWantedElsewhere} returns true
    */
   default boolean placesShards() {
     return false;
   }
 
   /**
-   * Whether a shard that this server serves is better given back, because another one can serve it
-   * at once. Asked again and again where the store {@link #placesShards}. Cheap.
-   *
-   * @param leaving this server is about to stop, and any other one will do
+   * Whether this server should release a shard because another server can serve it immediately. Polled if the store {@link #placesShards}. Cheap.
+   * @param leaving whether this server is about to stop, so that any other server is acceptable
    */
   default boolean isWantedElsewhere(int shard, boolean leaving) {
     return false;
   }
 
   /**
-   * Who keeps copies, and how good they are, as this server knows it. Cheap.
-   *
-   * @return by shard; empty if the store keeps no copies itself, as on a database
+   * Returns the replicas and their state, as known to this server. Cheap.
+   * @return the replicas by shard; empty if the store has no built-in replication, as on a database
    */
   default List<ShardReplicas> replicas() {
     return List.of();
   }
 
-  /** How backups are made of it while its servers run. */
+  /**
+   * Returns the means to back up the store while its servers are running.
+   */
   default SharedSnapshots snapshots() {
     return SharedSnapshots.NONE;
   }
 
-  /** Who keeps these copies, and how that changes. */
+  /**
+   * Returns the membership of the replicated store.
+   */
   default StoreMembers members() {
     return StoreMembers.NONE;
   }
 
   /**
-   * Names who wants to know when {@link #leases} may have changed without its doing; at most one.
-   * Stores that do not notice say nothing.
-   *
-   * @param listener called on any thread; does not block
+   * Sets the single listener that is called when {@link #leases} may have changed without an action by this server. Stores that cannot detect such changes never call the listener.
+   * @param listener called on any thread; must not block
    */
   default void onChange(Runnable listener) {}
 

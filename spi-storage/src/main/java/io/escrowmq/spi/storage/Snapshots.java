@@ -6,36 +6,33 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The state of one moment of an open store, for backups. The moment lies within the call: every
- * write that was acknowledged before it is there, nothing is there that the store never had, and
- * each batch is there whole or not at all. Writes go on meanwhile. One call at a time.
+ * Point-in-time snapshots of an open store, for backups. The point in time lies within the call: the snapshot contains every write acknowledged before the call, contains nothing that the store never had, and contains each batch completely or not at all. Writes continue during the call. Only one call may run at a time.
  */
 public sealed interface Snapshots {
 
-  /** Of an engine whose stores are files. */
+  /**
+   * Snapshots of a file-based engine.
+   */
   non-sealed interface OfFiles extends Snapshots {
 
     /**
-     * Writes the files of a store with that state, for the same engine to open. What never changes
-     * any more is a hard link where the file system has those: little is copied, and whoever opens
-     * the store must give it files of its own first. Nothing is synced.
-     *
-     * @param directory does not exist yet; in the file system of the store
-     * @return the files that never change and of which {@link Maintenance#verify} compares
-     *     everything with checksums; the others need one of the caller's
-     * @throws StorageException.Full if there is no room
+     * Writes a snapshot as store files that the same engine can open. Immutable files are hard-linked if the file system allows it, so little is copied, and the links must be replaced by copies before the store is opened. Nothing is synced.
+     * @param directory a new directory on the store's file system
+     * @return the immutable files that {@link Maintenance#verify} checks completely against checksums; the caller must checksum the other files
+     * @throws StorageException.Full if there is no space
      */
     Set<Path> write(Path directory) throws IOException;
   }
 
-  /** Of an engine whose stores are elsewhere, in a database for example. */
+  /**
+   * Snapshots of an engine that stores its data elsewhere, for example in a database.
+   */
   non-sealed interface OfReads extends Snapshots {
 
     /**
-     * Reads from that state, however long it takes.
-     *
-     * @param reader gets what is of no use after the call, on the caller's thread
-     * @throws StorageException.Unavailable if the database does not answer
+     * Reads from a snapshot, with no time limit.
+     * @param reader called on the caller's thread with a view that is invalid after the call
+     * @throws StorageException.Unavailable if the database does not respond
      */
     <T> T read(Function<StoreReads, T> reader);
   }

@@ -1,11 +1,9 @@
 package io.escrowmq.spi.storage;
 
 /**
- * What the server lends to an engine, so that tests can replace the world.
- *
- * @param time the only clock the engine may read
- * @param disk the only way the engine may touch files on its write path; engines on a library that
- *     opens its own files (RocksDB, JDBC) ignore it
+ * The environment that the server provides to an engine, which tests can replace.
+ * @param time the only clock that the engine may read
+ * @param disk the only file access that the engine may use on its write path; ignored by engines whose library opens its own files (RocksDB, JDBC)
  */
 public record StorageContext(TimeSource time, Disk disk) {
 

@@ -3,8 +3,7 @@ package io.escrowmq.spi.storage;
 import java.time.Duration;
 
 /**
- * The root of everything a store can refuse. The message says what, where and why; remedy what to
- * do.
+ * The base class of all storage errors. The message states the error, its location and its reason; the remedy states the action to take.
  */
 public abstract sealed class StorageException extends RuntimeException {
 
@@ -19,24 +18,34 @@ public abstract sealed class StorageException extends RuntimeException {
     this.remedy = OwnCommand.in(remedy);
   }
 
-  /** The request is wrong, or whoever made it has to do something first. */
+  /**
+   * Creates an error for a request that is invalid or requires the caller to act first.
+   */
   public static Unavailable refused(String message, String remedy, Throwable... cause) {
     return new Unavailable(Kind.USER, message, remedy, cause);
   }
 
-  /** It may succeed later. */
+  /**
+   * Creates an error for a request that may succeed later.
+   */
   public static Unavailable retriable(String message, String remedy, Throwable... cause) {
     return new Unavailable(Kind.RETRIABLE, message, remedy, cause);
   }
 
-  /** Nothing goes on until an operator acts. */
+  /**
+   * Creates an error that persists until an operator acts.
+   */
   public static Unavailable fatal(String message, String remedy, Throwable... cause) {
     return new Unavailable(Kind.FATAL, message, remedy, cause);
   }
 
-  /** Who has to act. */
+  /**
+   * The category of an error, which determines the required reaction.
+   */
   public enum Kind {
-    /** The request is wrong. */
+    /**
+     * The request is invalid.
+     */
     USER,
     /** Try again later. */
     RETRIABLE,
@@ -44,17 +53,23 @@ public abstract sealed class StorageException extends RuntimeException {
     FATAL
   }
 
-  /** Who has to act. */
+  /**
+   * Returns the category of the error.
+   */
   public Kind kind() {
     return kind;
   }
 
-  /** What to do, one sentence. */
+  /**
+   * Returns the action to take, in one sentence.
+   */
   public String remedy() {
     return remedy;
   }
 
-  /** The writer's lease was taken over: stop, somebody else owns the scope. */
+  /**
+   * Another server has taken over the writer's lease, so the writer must stop.
+   */
   public static final class Fenced extends StorageException {
     private static final long serialVersionUID = 1L;
     private static final String REMEDY =
@@ -68,13 +83,17 @@ public abstract sealed class StorageException extends RuntimeException {
           REMEDY);
     }
 
-    /** For a writer that knows that it was replaced, but not by whom. */
+    /**
+     * Creates the error for a writer that does not know its successor.
+     */
     public Fenced(String message) {
       super(Kind.FATAL, message, REMEDY);
     }
   }
 
-  /** Too much is in flight: nothing happened. */
+  /**
+   * Too many writes are in flight; the batch was not applied.
+   */
   public static final class Overloaded extends StorageException {
     private static final long serialVersionUID = 1L;
 
@@ -85,13 +104,17 @@ public abstract sealed class StorageException extends RuntimeException {
       this.retryAfter = retryAfter;
     }
 
-    /** When it makes sense to try again. */
+    /**
+     * Returns the suggested delay before a retry.
+     */
     public Duration retryAfter() {
       return retryAfter;
     }
   }
 
-  /** No room: writes are refused, reads go on, and writes resume when there is room again. */
+  /**
+   * The store is out of space. Writes are rejected until space is available again; reads continue.
+   */
   public static final class Full extends StorageException {
     private static final long serialVersionUID = 1L;
 
@@ -118,7 +141,7 @@ public abstract sealed class StorageException extends RuntimeException {
   }
 
   /**
-   * The device or database does not answer or failed; the outcome of a pending write is unknown.
+   * The device or database is not responding or has failed. The outcome of a pending write is unknown.
    */
   public static final class Unavailable extends StorageException {
     private static final long serialVersionUID = 1L;
@@ -128,7 +151,9 @@ public abstract sealed class StorageException extends RuntimeException {
     }
   }
 
-  /** A message, key, value or batch is over its limit. */
+  /**
+   * A message, key, value or batch exceeds its limit.
+   */
   public static final class TooLarge extends StorageException {
     private static final long serialVersionUID = 1L;
 

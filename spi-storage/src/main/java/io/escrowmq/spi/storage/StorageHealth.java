@@ -2,9 +2,8 @@ package io.escrowmq.spi.storage;
 
 /**
  * Whether a store accepts writes.
- *
  * @param reason one sentence; empty when healthy
- * @param remedy what the operator should do; empty when healthy
+ * @param remedy the action that the operator should take; empty when healthy
  */
 public record StorageHealth(State state, String reason, String remedy) {
 
@@ -13,25 +12,34 @@ public record StorageHealth(State state, String reason, String remedy) {
     remedy = OwnCommand.in(remedy);
   }
 
-  /** All is well. */
+  /**
+   * The healthy state.
+   */
   public static final StorageHealth UP = new StorageHealth(State.UP, "", "");
 
   /** The store was closed. */
   public static final StorageHealth CLOSED =
       new StorageHealth(State.DOWN, "the store is closed", "Open it again, or start the server.");
 
-  /** From best to worst. */
+  /**
+   * The health states, from best to worst.
+   */
   public enum State {
-    /** Reads and writes. */
+    /**
+     * Reads and writes work.
+     */
     UP,
-    /** Reads and writes, but attention is due. */
+    /**
+     * Reads and writes work, but the store needs attention.
+     */
     DEGRADED,
     /**
-     * Reads; messages are refused until there is room, while batches that carry none (decisions,
-     * table rows) may go on. Recovers by itself.
+     * Reads work. Messages are rejected until there is space, while batches without messages (decisions, table rows) may succeed. Recovers automatically.
      */
     FULL,
-    /** Reads; writes are refused until the server is restarted. */
+    /**
+     * Reads work. Writes are rejected until the server is restarted.
+     */
     READ_ONLY,
     /** Closed, or unable to read. */
     DOWN

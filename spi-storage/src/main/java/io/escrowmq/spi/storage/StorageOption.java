@@ -5,19 +5,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A setting that only one engine or one protocol has. Operators write it as {@code
- * escrowmq.storage.ENGINE.setting} or {@code escrowmq.PROTOCOL.setting}; the engine finds the value
- * under {@code key} among its {@link StorageSettings#options options}, if it is set, and a protocol
- * among its own.
- *
- * @param setting its name for operators, kebab-case
- * @param key its name among the options
- * @param kind what a value looks like
- * @param standard the value if it is not set, as it would stand among the options; empty if there
- *     is none
- * @param unset what holds instead of a value, for the reference page; empty if it has a standard
- * @param meaning what it does, for the reference page: sentences in Markdown
- * @param choices the enum whose constants can be chosen, if the kind is {@link Kind#CHOICE}
+ * A setting specific to one engine or protocol. Operators write the setting as {@code escrowmq.storage.ENGINE.setting} or {@code escrowmq.PROTOCOL.setting}. If it is set, an engine finds the value under {@code key} in its {@link StorageSettings#options options}, and a protocol in its own options.
+ * @param setting the name that operators use, in kebab-case
+ * @param key the key in the options map
+ * @param kind the type of the value
+ * @param standard the default value, in the form used in the options map; empty if there is none
+ * @param unset the behavior when the setting is absent, for the reference page; empty if there is a default value
+ * @param meaning the description for the reference page, as Markdown sentences
+ * @param choices the enum of allowed values, if the kind is {@link Kind#CHOICE}
  */
 public record StorageOption(
     String setting,
@@ -28,17 +23,25 @@ public record StorageOption(
     String meaning,
     @Nullable Class<? extends Enum<?>> choices) {
 
-  /** Any option but a choice. */
+  /**
+   * Creates an option of any kind except a choice.
+   */
   public StorageOption(
       String setting, String key, Kind kind, String standard, String unset, String meaning) {
     this(setting, key, kind, standard, unset, meaning, null);
   }
 
-  /** What a value looks like. */
+  /**
+   * The type of an option's value.
+   */
   public enum Kind {
-    /** {@code 64MB} for operators, bytes among the options. */
+    /**
+     * Written like {@code 64MB}, and passed in the options map as bytes.
+     */
     SIZE,
-    /** {@code 10s} for operators, milliseconds among the options. */
+    /**
+     * Written like {@code 10s}, and passed in the options map as milliseconds.
+     */
     DURATION,
     /** A whole number. */
     NUMBER,
@@ -48,61 +51,87 @@ public record StorageOption(
     SWITCH,
     /** The name of a constant, in lower case. */
     CHOICE,
-    /** A file or directory. */
+    /**
+     * Creates an option for a file or directory.
+     */
     PATH,
-    /** Text without outer blanks. */
+    /**
+     * A string without surrounding whitespace.
+     */
     TEXT,
-    /** Text as it is written; never shown. */
+    /**
+     * A string that is used verbatim and never displayed.
+     */
     SECRET
   }
 
-  /** A number of bytes. */
+  /**
+   * Creates a size option, in bytes.
+   */
   public static StorageOption size(String name, long bytes, String meaning) {
     return of(name, Kind.SIZE, Long.toString(bytes), meaning);
   }
 
-  /** The same where the usual one depends on the machine: {@link #ifUnset} says how. */
+  /**
+   * Creates a size option whose default depends on the machine. Describe the default with {@link #ifUnset}.
+   */
   public static StorageOption size(String name, String meaning) {
     return of(name, Kind.SIZE, "", meaning);
   }
 
-  /** A time. */
+  /**
+   * Creates a duration option.
+   */
   public static StorageOption duration(String name, Duration standard, String meaning) {
     return of(name, Kind.DURATION, Long.toString(standard.toMillis()), meaning);
   }
 
-  /** A whole number. */
+  /**
+   * Creates an integer option.
+   */
   public static StorageOption number(String name, long standard, String meaning) {
     return of(name, Kind.NUMBER, Long.toString(standard), meaning);
   }
 
-  /** A port to listen on. */
+  /**
+   * Creates an option for a port to listen on.
+   */
   public static StorageOption port(String name, int standard, String meaning) {
     return of(name, Kind.PORT, Integer.toString(standard), meaning);
   }
 
-  /** Something that is on or off. */
+  /**
+   * Creates a boolean option.
+   */
   public static StorageOption onOff(String name, boolean standard, String meaning) {
     return of(name, Kind.SWITCH, Boolean.toString(standard), meaning);
   }
 
-  /** One of the constants of an enum; {@link #ifUnset} says what holds where none is chosen. */
+  /**
+   * Creates an option whose value is an enum constant. Describe the default with {@link #ifUnset}.
+   */
   public static StorageOption choice(
       String name, Class<? extends Enum<?>> constants, String meaning) {
     return new StorageOption(name, name, Kind.CHOICE, "", "", meaning, constants);
   }
 
-  /** A file or directory. */
+  /**
+   * Creates an option for a file or directory.
+   */
   public static StorageOption path(String name, String meaning) {
     return of(name, Kind.PATH, "", meaning);
   }
 
-  /** A text; empty if there is nothing to take where none is set. */
+  /**
+   * Creates a string option. An empty default means that there is no default.
+   */
   public static StorageOption text(String name, String standard, String meaning) {
     return of(name, Kind.TEXT, standard, meaning);
   }
 
-  /** A password or the like. */
+  /**
+   * Creates an option for a password or another secret.
+   */
   public static StorageOption secret(String name, String meaning) {
     return of(name, Kind.SECRET, "", meaning);
   }
@@ -111,17 +140,23 @@ public record StorageOption(
     return new StorageOption(name, name, kind, standard, "", meaning);
   }
 
-  /** The same with another name among the options. */
+  /**
+   * Returns a copy with a different key in the options map.
+   */
   public StorageOption underKey(String other) {
     return new StorageOption(setting, other, kind, standard, unset, meaning, choices);
   }
 
-  /** The same, saying what holds where nothing is set. */
+  /**
+   * Returns a copy with a description of the behavior when the setting is absent.
+   */
   public StorageOption ifUnset(String words) {
     return new StorageOption(setting, key, kind, standard, words, meaning, choices);
   }
 
-  /** The standard as operators would write it; empty if there is none. */
+  /**
+   * Returns the default value as operators would write it, or empty if there is none.
+   */
   public Optional<String> writtenStandard() {
     if (standard.isEmpty()) {
       return Optional.empty();

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An engine, found by {@link java.util.ServiceLoader}. Stateless; may be asked to open many stores.
+ * A storage engine, discovered through {@link java.util.ServiceLoader}. Stateless; may open many stores.
  */
 public interface StorageProvider {
 
@@ -14,7 +14,9 @@ public interface StorageProvider {
    */
   String id();
 
-  /** What operators can set for this engine alone, in the order of the reference page. */
+  /**
+   * Returns the engine's own settings, in the order of the reference page.
+   */
   default List<StorageOption> options() {
     return List.of();
   }
@@ -29,15 +31,13 @@ public interface StorageProvider {
   Storage open(StorageSettings settings, StorageContext context);
 
   /**
-   * Looks whether the engine could use its options. Opens and creates nothing.
-   *
-   * @throws InvalidOptions if not
+   * Validates the engine's options without opening or creating anything.
+   * @throws InvalidOptions if an option is invalid
    */
   default void check(StorageSettings settings) {}
 
   /**
-   * Whether the settings describe a store that is there, open elsewhere or not. Creates nothing.
-   *
+   * Whether the store described by the settings exists, even if it is open elsewhere. Creates nothing.
    * @throws StorageException.Unavailable if the database refuses connections
    */
   default boolean exists(StorageSettings settings) {
@@ -45,10 +45,9 @@ public interface StorageProvider {
   }
 
   /**
-   * Connects to a store that several servers share, creating what is missing.
-   *
-   * @param shards how many parts it has; a store that has more keeps them
-   * @return empty if a store of this engine belongs to one server
+   * Connects to a store that several servers share, creating any missing parts.
+   * @param shards the number of shards; a store that already has more keeps them
+   * @return empty if a store of this engine belongs to a single server
    * @throws StorageException.Unavailable if the database refuses connections
    */
   default Optional<SharedStore> share(
@@ -57,10 +56,8 @@ public interface StorageProvider {
   }
 
   /**
-   * How commands open a store of this engine if {@link #open} cannot, because its servers do that
-   * together.
-   *
-   * @return empty if {@link #open} can
+   * Returns offline access for commands, if {@link #open} cannot open this engine's stores because the servers open them together.
+   * @return empty if {@link #open} can open the stores
    */
   default Optional<ShardFiles> shardFiles() {
     return Optional.empty();

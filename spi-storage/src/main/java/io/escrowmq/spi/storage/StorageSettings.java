@@ -5,13 +5,12 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What an operator chose for a store.
- *
- * @param directory where an embedded engine keeps its files; created if missing
- * @param durability what a completed write means unless the batch overrides it
- * @param decisionRetention how long released and discarded hold ids are remembered
- * @param retention which visible messages may be forgotten
- * @param options engine-specific settings, keys without the engine's prefix, kebab-case
+ * The operator's settings for a store.
+ * @param directory the directory for an embedded engine's files; created if missing
+ * @param durability the durability of a completed write, unless the batch overrides it
+ * @param decisionRetention how long released and discarded hold ids are kept
+ * @param retention the rule for deleting visible messages
+ * @param options the engine-specific settings, with kebab-case keys and without the engine's prefix
  */
 public record StorageSettings(
     Path directory,
@@ -20,7 +19,9 @@ public record StorageSettings(
     RetentionPolicy retention,
     Map<String, String> options) {
 
-  /** How long decided hold ids are remembered by default. */
+  /**
+   * The default time for which decided hold ids are kept.
+   */
   public static final Duration DEFAULT_DECISION_RETENTION = Duration.ofDays(7);
 
   public StorageSettings {
@@ -41,22 +42,30 @@ public record StorageSettings(
         Map.of());
   }
 
-  /** The same with another durability. */
+  /**
+   * Returns a copy with a different durability.
+   */
   public StorageSettings withDurability(Durability other) {
     return new StorageSettings(directory, other, decisionRetention, retention, options);
   }
 
-  /** The same with another time for decided hold ids. */
+  /**
+   * Returns a copy with a different decision retention.
+   */
   public StorageSettings withDecisionRetention(Duration other) {
     return new StorageSettings(directory, durability, other, retention, options);
   }
 
-  /** The same with another rule for visible messages. */
+  /**
+   * Returns a copy with a different retention policy.
+   */
   public StorageSettings withRetention(RetentionPolicy other) {
     return new StorageSettings(directory, durability, decisionRetention, other, options);
   }
 
-  /** The same with these options and no others. */
+  /**
+   * Returns a copy whose options are replaced by these.
+   */
   public StorageSettings withOptions(Map<String, String> others) {
     return new StorageSettings(directory, durability, decisionRetention, retention, others);
   }

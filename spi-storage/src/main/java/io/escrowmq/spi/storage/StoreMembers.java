@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The servers that keep a {@link SharedStore} which replicates by itself, and how their list
- * changes while the store is kept. Blocking, thread-safe.
+ * The membership of a {@link SharedStore} with built-in replication, and online membership changes. Blocking and thread-safe.
  */
 public interface StoreMembers {
 
-  /** Of a store that has no members: its servers share a database. */
+  /**
+   * The value for a store without members, whose servers share a database.
+   */
   StoreMembers NONE =
       new StoreMembers() {
 
@@ -41,47 +42,46 @@ public interface StoreMembers {
       };
 
   /**
-   * Why this server is no member.
-   *
-   * @param text what it is, in one sentence
-   * @param remedy what operators do about it
+   * The reason why this server is not a member.
+   * @param text a one-sentence description
+   * @param remedy the action that operators should take
    */
   record Outsider(String text, String remedy) {}
 
   /**
-   * Something that is wrong with the members.
-   *
-   * @param text what it is, in one sentence
-   * @param remedy what operators do about it
+   * A problem with the membership.
+   * @param text a one-sentence description
+   * @param remedy the action that operators should take
    */
   record Warning(String text, String remedy) {}
 
-  /** At which they speak to each other; shard n is led by number n, if that one is well. */
+  /**
+   * Returns the addresses that the members use to communicate. Member n leads shard n if that member is healthy.
+   */
   List<String> addresses();
 
-  /** Why this server is none of them; empty if it is one. */
+  /**
+   * Returns the reason why this server is not a member, or empty if it is one.
+   */
   Optional<Outsider> outsider();
 
-  /** What is wrong with them and cannot be seen in {@link SharedStore#replicas}. */
+  /**
+   * Returns the membership problems that {@link SharedStore#replicas} does not show.
+   */
   default List<Warning> warnings() {
     return List.of();
   }
 
   /**
-   * Makes a server that was started for it a member. Returns when the members have agreed; the new
-   * one gets its copies and votes afterwards, as {@link SharedStore#replicas} tells.
-   *
-   * @param member its address
-   * @throws StorageException.Unavailable if that cannot be, or not now, or not on this server:
-   *     nothing changed. The server that leads shard 0 can
+   * Adds a server that was started for joining. Returns when the members have agreed; the new member receives its replicas and its votes afterwards, as {@link SharedStore#replicas} shows.
+   * @param member the new member's address
+   * @throws StorageException.Unavailable if the change is impossible, temporarily or on this server; nothing changed. Only the leader of shard 0 can make the change
    */
   void add(String member);
 
   /**
-   * Has the others go on without a member. Returns when they have agreed; they take over what it
-   * serves, and its votes, afterwards.
-   *
-   * @throws StorageException.Unavailable as {@link #add} does
+   * Removes a member. Returns when the members have agreed; the remaining members take over its shards and votes afterwards.
+   * @throws StorageException.Unavailable as for {@link #add}
    */
   void remove(String member);
 }

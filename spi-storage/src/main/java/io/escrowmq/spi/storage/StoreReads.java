@@ -1,6 +1,8 @@
 package io.escrowmq.spi.storage;
 
-/** What can be read of a store. Thread-safe. */
+/**
+ * The read interfaces of a store. Thread-safe.
+ */
 public interface StoreReads {
 
   /** Visible messages. */

@@ -1,6 +1,8 @@
 package io.escrowmq.spi.storage;
 
-/** The machine's clocks: the one place allowed to read them. */
+/**
+ * The system clocks. No other class may read them directly.
+ */
 enum SystemTimeSource implements TimeSource {
   INSTANCE;
 

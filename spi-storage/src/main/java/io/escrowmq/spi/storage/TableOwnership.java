@@ -6,9 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * {@link Ownership} as rows of the table {@link #TABLE}, changed by compare-and-set: all that an
- * engine with atomic batches needs. The engine's part is to {@link #check} each {@link
- * Mutation.Fence}.
+ * Implements {@link Ownership} as rows of the table {@link #TABLE} that are updated by compare-and-set, which works for any engine with atomic batches. The engine must {@link #check} each {@link Mutation.Fence}.
  */
 public final class TableOwnership implements Ownership {
 
@@ -29,10 +27,9 @@ public final class TableOwnership implements Ownership {
   }
 
   /**
-   * Judges a fence.
-   *
-   * @param lease value of the scope's row, if there is one
-   * @throws StorageException.Fenced if the lease has another epoch
+   * Checks a fence.
+   * @param lease the value of the scope's row, if there is one
+   * @throws StorageException.Fenced if the lease has a different epoch
    */
   public static void check(Mutation.Fence fence, Optional<Bytes> lease) {
     long epoch = lease.map(TableOwnership::epochOf).orElse(0L);

@@ -1,12 +1,16 @@
 package io.escrowmq.spi.storage;
 
-/** Where time comes from. Thread-safe. */
+/**
+ * A source of time. Thread-safe.
+ */
 public interface TimeSource {
 
   /** Wall clock, milliseconds since the epoch. May step. */
   long nowMs();
 
-  /** Monotonic clock, nanoseconds from an arbitrary origin; only differences mean anything. */
+  /**
+   * Monotonic clock, in nanoseconds from an arbitrary origin. Only differences are meaningful.
+   */
   long nanos();
 
   /** The monotonic clock in milliseconds. */
@@ -14,7 +18,9 @@ public interface TimeSource {
     return nanos() / 1_000_000;
   }
 
-  /** The machine's own clocks. */
+  /**
+   * Returns the system clocks.
+   */
   static TimeSource system() {
     return SystemTimeSource.INSTANCE;
   }

@@ -5,12 +5,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** What an engine was told about the readers of its queues, for engines to use. Thread-safe. */
+/**
+ * Holds the {@link QueueReaders} registered with an engine. For use by engines. Thread-safe.
+ */
 public final class ToldReaders implements QueueReaders {
 
   private final AtomicReference<QueueReaders> told = new AtomicReference<>(QueueReaders.UNKNOWN);
 
-  /** Asks these from now on, until the registration is closed or others are told. */
+  /**
+   * Delegates to these readers until the registration is closed or other readers are registered.
+   */
   public Registration tell(QueueReaders readers) {
     told.set(readers);
     return () -> {
@@ -18,7 +22,9 @@ public final class ToldReaders implements QueueReaders {
     };
   }
 
-  /** True if everybody has read these queues at least up to these offsets. */
+  /**
+   * Whether all readers have read these queues at least up to these offsets.
+   */
   public boolean haveRead(Map<QueueId, Long> offsets) {
     Map<QueueId, Long> read = readUntil(offsets.keySet());
     return offsets.entrySet().stream()

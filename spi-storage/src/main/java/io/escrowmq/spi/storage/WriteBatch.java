@@ -5,28 +5,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Mutations that happen together or not at all.
- *
+ * A list of mutations that are applied atomically.
  * @param durability overrides the store's setting; only {@link Durability#WRITTEN} may be weaker
- * @param patient true if nobody waits for the receipt: an engine may keep it back for a
- *     millisecond, so that the batch shares the sync of one that somebody waits for. It promises no
- *     less
- * @param large true if it may have {@link #MAX_LARGE_MUTATIONS}; only for an engine with {@link
- *     Capability#LARGE_BATCHES}
+ * @param patient true if no client waits for the receipt. An engine may then delay the batch for a millisecond to share the sync of a batch that a client waits for; the guarantees are the same
+ * @param large true if the batch may have up to {@link #MAX_LARGE_MUTATIONS} mutations; only for an engine with {@link Capability#LARGE_BATCHES}
  */
 public record WriteBatch(
     List<Mutation> mutations, Optional<Durability> durability, boolean patient, boolean large) {
 
-  /** Most mutations in one batch. */
+  /**
+   * The maximum number of mutations in one batch.
+   */
   public static final int MAX_MUTATIONS = 4096;
 
-  /** The same in a large one. */
+  /**
+   * The maximum number of mutations in a large batch.
+   */
   public static final int MAX_LARGE_MUTATIONS = 32_000;
 
-  /** Most message, key and value bytes in one batch. */
+  /**
+   * The maximum total size of the messages, keys and values in one batch, in bytes.
+   */
   public static final int MAX_BYTES = 16 * 1024 * 1024;
 
-  /** The table with the state of streams, which grows as messages do. */
+  /**
+   * The table for stream state, which can grow like message data.
+   */
   public static final String STATE_TABLE = "stream-state";
 
   public WriteBatch {
@@ -36,12 +40,16 @@ public record WriteBatch(
     }
   }
 
-  /** A batch that every engine takes. */
+  /**
+   * Creates a batch that is not large, which every engine accepts.
+   */
   public WriteBatch(List<Mutation> mutations, Optional<Durability> durability, boolean patient) {
     this(mutations, durability, patient, false);
   }
 
-  /** A batch that somebody waits for. */
+  /**
+   * Creates a batch that the engine must not delay.
+   */
   public WriteBatch(List<Mutation> mutations, Optional<Durability> durability) {
     this(mutations, durability, false);
   }
@@ -57,9 +65,7 @@ public record WriteBatch(
   }
 
   /**
-   * True if the batch stores messages, or rows of {@link #STATE_TABLE}. Others (decisions, other
-   * rows) are small: an engine that is {@link StorageHealth.State#FULL} lets them go on while it
-   * can.
+   * Whether the batch stores messages or rows of {@link #STATE_TABLE}. Other batches (decisions, other rows) are small, so an engine that is {@link StorageHealth.State#FULL} accepts them for as long as possible.
    */
   public boolean carriesMessages() {
     for (Mutation mutation : mutations) {
@@ -100,13 +106,17 @@ public record WriteBatch(
       return this;
     }
 
-    /** Says whether nobody waits for the receipt. */
+    /**
+     * Sets whether the engine may delay the batch briefly because no client waits for the receipt.
+     */
     public Builder patient(boolean nobodyWaits) {
       patient = nobodyWaits;
       return this;
     }
 
-    /** The batch. */
+    /**
+     * Builds the batch.
+     */
     public WriteBatch build() {
       return new WriteBatch(mutations, durability, patient);
     }

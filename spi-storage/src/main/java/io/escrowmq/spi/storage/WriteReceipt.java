@@ -3,11 +3,9 @@ package io.escrowmq.spi.storage;
 import java.util.List;
 
 /**
- * What a batch did.
- *
- * @param applied false if a precondition failed and nothing of the batch happened
- * @param storeTimeMs the engine's time of the write, milliseconds since the epoch; never goes back
- *     within a queue
+ * The result of a batch.
+ * @param applied false if a precondition failed and no mutation was applied
+ * @param storeTimeMs the engine's time of the write, in milliseconds since the epoch; never decreases within a queue
  * @param outcomes one per mutation, in the batch's order
  */
 public record WriteReceipt(boolean applied, long storeTimeMs, List<Outcome> outcomes) {

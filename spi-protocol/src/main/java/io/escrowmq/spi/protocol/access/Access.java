@@ -27,15 +27,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a caller may do. Users and lists change while a caller is connected: every question is
- * answered as of now. Thread-safe, from memory.
+ * Checks the permissions of one caller. Users and ACLs can change while a caller is connected, so every check uses the current state. Thread-safe; served from memory.
  */
 record Access(Authority authority, Caller caller, Resource cluster) {
 
-  /** To see how a thing is: whoever reads or changes it may do so, too. */
+  /**
+   * The actions that allow viewing a resource's state, which include consuming and updating the resource.
+   */
   static final Set<Action> LOOK = Set.of(Action.SUB, Action.GET, Action.UPDATE);
 
-  /** To see messages. */
+  /**
+   * The actions that allow reading messages.
+   */
   static final Set<Action> READ = Set.of(Action.SUB, Action.GET);
 
   static final Set<Action> PUB = Set.of(Action.PUB);
@@ -48,12 +51,16 @@ record Access(Authority authority, Caller caller, Resource cluster) {
   static final Set<Action> CREATE = Set.of(Action.CREATE);
   static final Set<Action> CREATE_OR_UPDATE = Set.of(Action.CREATE, Action.UPDATE);
 
-  /** The same questions for somebody else. */
+  /**
+   * Returns a checker for another caller.
+   */
   Access of(Caller other) {
     return new Access(authority, other, cluster);
   }
 
-  /** The caller as of now; refuses whoever is not known, or no longer. */
+  /**
+   * Returns the caller's current principal. Throws if the caller is unauthenticated or the login is no longer valid.
+   */
   Principal user() {
     return caller
         .now(authority)
@@ -65,10 +72,12 @@ record Access(Authority authority, Caller caller, Resource cluster) {
                         ("user %s is not known here: it was deleted or disabled, or has"
                                 + " another secret")
                             .formatted(user.name()))
-                    .orElse("nobody may do this without saying who asks")));
+                    .orElse("this operation requires an authenticated user")));
   }
 
-  /** Refuses who has none of these rights on the thing. */
+  /**
+   * Throws unless the caller has at least one of these permissions on the resource.
+   */
   void require(Resource thing, Set<Action> anyOf) {
     require(new Need(thing, anyOf));
   }
@@ -83,7 +92,7 @@ record Access(Authority authority, Caller caller, Resource cluster) {
   void requireTopic(String topic, Set<Action> anyOf) {
     require(Resource.topic(topic), anyOf);
     if (topic.equals(SagaDesk.TOPIC) && anyOf.equals(SUB)) {
-      requireMessages(topic, anyOf); // they are those of other topics
+      requireMessages(topic, anyOf); // saga messages belong to other topics
     }
   }
 
@@ -95,7 +104,9 @@ record Access(Authority authority, Caller caller, Resource cluster) {
     require(cluster, anyOf);
   }
 
-  /** Refuses who may look neither at the thing nor at the cluster as a whole. */
+  /**
+   * Throws unless the caller may view the resource or the whole cluster.
+   */
   void requireLook(Resource thing) {
     if (!allows(new Need(cluster, LIST))) {
       require(thing, LOOK);
@@ -103,9 +114,8 @@ record Access(Authority authority, Caller caller, Resource cluster) {
   }
 
   /**
-   * Refuses without naming the message's topics, which the caller did not name either.
-   *
-   * @param what is to be done, for example "look at the message at this address"
+   * Checks a permission on a message without revealing the message's topics, which the caller did not name.
+   * @param what the operation, for example "look at the message at this address"
    */
   void requireUnnamed(Message message, Set<Action> anyOf, String what) {
     MessageRights rights = messages(anyOf);
@@ -136,7 +146,9 @@ record Access(Authority authority, Caller caller, Resource cluster) {
     }
   }
 
-  /** Refuses who lacks the role; super users have all. */
+  /**
+   * Throws unless the caller has the role. Super users have all roles.
+   */
   void requireRole(Role role, String what) {
     Principal user = user();
     if (!user.has(role)) {
@@ -147,14 +159,15 @@ record Access(Authority authority, Caller caller, Resource cluster) {
   }
 
   /**
-   * Whether an operator may do what else takes a right: by the role, and nothing in the user's list
-   * is about it.
+   * Whether the caller's role grants an operation that otherwise requires a permission. The role applies only if no ACL entry matches.
    */
   boolean allowsByHand(Role role, Need need) {
     return user().allowedBy(role, need, caller.address());
   }
 
-  /** Refuses who may not be a producer of transactions whatever its rights are. */
+  /**
+   * Throws if the caller is barred from producing transactions regardless of permissions.
+   */
   void requireProducer() {
     Principal user = user();
     if (ProducerRights.barred(authority, user)) {
@@ -164,17 +177,23 @@ record Access(Authority authority, Caller caller, Resource cluster) {
     }
   }
 
-  /** What the caller may do with stored messages, as of now. */
+  /**
+   * Returns the caller's current permissions on stored messages.
+   */
   MessageRights messages(Set<Action> anyOf) {
     return new MessageRights(user(), caller.address(), anyOf);
   }
 
-  /** Refuses who may not do this to messages of the topic, be it by an entry against a role. */
+  /**
+   * Throws unless the caller may do this to messages of the topic. A denying entry overrides a role.
+   */
   void requireMessages(String topic, Set<Action> anyOf) {
     refuse(messages(anyOf).refusal(topic, List.of()));
   }
 
-  /** Refuses who may not do this to the message; by its name, which the caller has named. */
+  /**
+   * Throws unless the caller may do this to the message. The error may name the topic, because the caller has named the message.
+   */
   void requireMessage(Message message, Set<Action> anyOf) {
     refuse(messages(anyOf).refusal(message));
   }
@@ -185,24 +204,32 @@ record Access(Authority authority, Caller caller, Resource cluster) {
     }
   }
 
-  /** Whether an entry keeps the caller from this, whatever its roles and other rights are. */
+  /**
+   * Returns the reason if an ACL entry denies the operation, regardless of the caller's roles and other permissions.
+   */
   Optional<String> denial(Resource thing, Set<Action> anyOf) {
     Principal user = user();
     Need need = new Need(thing, anyOf);
     return user.denial(need, caller.address()).map(entry -> denied(user, need, entry));
   }
 
-  /** Refuses whom an entry keeps from this, whatever its roles and other rights are. */
+  /**
+   * Throws if an ACL entry denies the operation, regardless of the caller's roles and other permissions.
+   */
   void requireNotDenied(Resource thing, Set<Action> anyOf) {
     refuse(denial(thing, anyOf));
   }
 
-  /** Whether anything about topics is denied: where not, nobody needs to look for it. */
+  /**
+   * Whether any ACL entry of the caller denies a topic. If not, per-topic denial checks can be skipped.
+   */
   boolean isDeniedTopics() {
     return user().isDeniedTopics();
   }
 
-  /** Makes a call that is recorded as the caller's, unless the protocol says whose it is. */
+  /**
+   * Runs a call with the caller as the audit author, unless the protocol has already set an author.
+   */
   <T> T asAuthor(Supplier<T> call) {
     if (!Author.current().user().isEmpty()) {
       return call.get();
@@ -213,18 +240,22 @@ record Access(Authority authority, Caller caller, Resource cluster) {
     } catch (RuntimeException e) {
       throw e;
     } catch (Exception e) {
-      throw new IllegalStateException("a supplier throws nothing else", e);
+      throw new IllegalStateException("a supplier threw a checked exception", e);
     }
   }
 
-  /** Refuses whom an entry keeps from seeing the message, or from sending it where it came from. */
+  /**
+   * Throws if an ACL entry denies the caller reading the message or sending to its origin topics.
+   */
   void requireNotDeniedToSend(Message message) {
     List<String> origins = MessageOrigin.all(message);
     refuse(messages(READ).denial(message.topic(), origins));
     refuse(messages(PUB).denial(message.topic(), origins));
   }
 
-  /** Those of a list that nothing forbids; the caller hears if some are missing. */
+  /**
+   * Returns the elements that the caller may see, and reports to the caller's protocol if any are omitted.
+   */
   <T> List<T> allowed(List<T> all, Function<T, Optional<String>> refusal) {
     List<T> allowed = new ArrayList<>();
     Optional<String> reason = Optional.empty();
@@ -239,7 +270,9 @@ record Access(Authority authority, Caller caller, Resource cluster) {
     return allowed;
   }
 
-  /** Says that an answer lacks something. */
+  /**
+   * Reports to the caller's protocol that a response omits data.
+   */
   void leftOut(String reason) {
     caller.refusals().accept(ForeignText.inOneLine(reason));
   }
@@ -255,14 +288,18 @@ record Access(Authority authority, Caller caller, Resource cluster) {
     return user().refusal(need, caller.address()).isEmpty();
   }
 
-  /** A refusal that the caller's protocol has heard of. */
+  /**
+   * Reports a rejection to the caller's protocol and returns the exception to throw.
+   */
   BrokerException refused(String reason) {
     String why = ForeignText.inOneLine(reason);
     caller.refusals().accept(why);
     return new BrokerException(ErrorCode.NO_PERMISSION, why, "");
   }
 
-  /** Runs checks of an answer that is there; if they refuse it, its resources are given back. */
+  /**
+   * Runs the checks on a completed response, and releases the response's resources if a check fails.
+   */
   static void release(Runnable checks, Runnable close) {
     boolean allowed = false;
     try {
@@ -275,7 +312,9 @@ record Access(Authority authority, Caller caller, Resource cluster) {
     }
   }
 
-  /** Runs what does not block; a refusal fails the stage. */
+  /**
+   * Runs the checks and then a non-blocking call. A failed check is returned as a failed stage.
+   */
   static <T> CompletionStage<T> stage(Runnable checks, Supplier<CompletionStage<T>> call) {
     try {
       checks.run();

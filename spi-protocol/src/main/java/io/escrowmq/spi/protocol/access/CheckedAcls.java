@@ -6,7 +6,9 @@ import io.escrowmq.spi.protocol.security.Role;
 import java.util.List;
 import java.util.Optional;
 
-/** Access control lists for one caller; only administrators change them. */
+/**
+ * Checks one caller's permissions on access control lists. Only administrators may change the lists.
+ */
 record CheckedAcls(Acls acls, Access access) implements Acls {
 
   @Override

@@ -7,7 +7,9 @@ import io.escrowmq.spi.protocol.security.Role;
 import java.util.Map;
 import java.util.Optional;
 
-/** What operators changed, for operators; nothing about topics and groups that are denied. */
+/**
+ * Checks one caller's permissions on the audit log. Only operators may read the log, and entries about denied topics and groups are omitted.
+ */
 record CheckedAuditLog(AuditLog log, Access access) implements AuditLog {
 
   private static final String RULES_OF_TOPIC = "topic ";

@@ -8,7 +8,9 @@ import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Users;
 import java.util.Optional;
 
-/** Users and rights for one caller. Protocols themselves ask who may log in. */
+/**
+ * Checks one caller's permissions on users and ACLs. Principal lookups are unchecked, because protocols need them for authentication.
+ */
 record CheckedAuthority(Authority authority, Access access) implements Authority {
 
   @Override

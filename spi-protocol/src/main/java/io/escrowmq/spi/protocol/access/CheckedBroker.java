@@ -15,8 +15,7 @@ import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Resource;
 
 /**
- * A broker's services for one caller. Who it is and who may log in is for everybody: without that
- * nobody could log in. Thread-safe.
+ * A broker's services with permission checks for one caller. The broker's identity and principal lookups are unchecked, because authentication depends on them. Thread-safe.
  */
 public final class CheckedBroker implements BrokerServices {
 
@@ -28,7 +27,9 @@ public final class CheckedBroker implements BrokerServices {
     this.access = access;
   }
 
-  /** The broker's services for a caller; the broker itself where nobody is asked who they are. */
+  /**
+   * Returns the broker's services for a caller, or the broker itself if authentication is disabled.
+   */
   public static BrokerServices of(BrokerServices broker, Caller caller) {
     return broker.authority().enforced()
         ? new CheckedBroker(broker, access(broker, caller))
@@ -36,8 +37,7 @@ public final class CheckedBroker implements BrokerServices {
   }
 
   /**
-   * What a node lends to a protocol that says who makes each call: until it does, nothing is
-   * allowed. The same context where nobody is asked who they are.
+   * Returns the context for a protocol that identifies its callers: nothing is allowed until the protocol names a caller. Returns the given context if authentication is disabled.
    */
   public static ProtocolContext context(ProtocolContext open) {
     BrokerServices broker = open.services();

@@ -17,7 +17,9 @@ import java.util.concurrent.CompletionStage;
 record CheckedConsuming(ConsumeServices consuming, Access access, Skips skips)
     implements ConsumeServices {
 
-  /** Asked again when there is something: a user may lose the right while it waits. */
+  /**
+   * Checks the permission again on the response, because the user may lose it during the wait.
+   */
   @Override
   public CompletionStage<PullAnswer> pull(PullRequest request) {
     return Access.stage(
@@ -38,8 +40,7 @@ record CheckedConsuming(ConsumeServices consuming, Access access, Skips skips)
   }
 
   /**
-   * Of failed messages, those before the first one that the caller may not consume. That one stays
-   * where it is until somebody may: to go past it would lose it for the group.
+   * For retry and dead-letter topics, truncates the response before the first message that the caller may not consume. That message waits for an authorized consumer, because skipping it would lose it for the group.
    */
   private PullAnswer allowed(PullRequest request, PullAnswer answer) {
     List<Message> messages = answer.messages();

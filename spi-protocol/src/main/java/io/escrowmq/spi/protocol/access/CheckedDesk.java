@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The register of all transactions, and decisions by hand: for operators, but nothing about topics
- * that are denied.
+ * Checks one caller's permissions on transaction queries and manual decisions. These require an operator role and exclude denied topics.
  */
 record CheckedDesk(BrokerServices broker, TransactionDesk desk, Access access)
     implements TransactionDesk {
@@ -28,7 +27,9 @@ record CheckedDesk(BrokerServices broker, TransactionDesk desk, Access access)
     access.requireRole(Role.LOOK, "see the register of transactions");
   }
 
-  /** What is decided is sent, or is not: an entry that keeps the caller from that counts, too. */
+  /**
+   * A decision determines whether messages are published, so entries that deny reading or sending to their topics also apply.
+   */
   private void requireToSettle(String handle) {
     access.requireRole(Role.SETTLE, "decide transactions by hand");
     if (access.isDeniedTopics()) {
@@ -42,7 +43,9 @@ record CheckedDesk(BrokerServices broker, TransactionDesk desk, Access access)
     return new TransactionTopics(broker);
   }
 
-  /** Those of a list whose topics are not denied. */
+  /**
+   * Returns the elements whose topics are not denied.
+   */
   private <T> List<T> allowed(List<T> all, Function<T, List<String>> topics) {
     if (!access.isDeniedTopics()) {
       return all;
@@ -104,7 +107,9 @@ record CheckedDesk(BrokerServices broker, TransactionDesk desk, Access access)
     };
   }
 
-  /** Without the message, if the caller might not read it once it is visible. */
+  /**
+   * Removes the message from the part if the caller could not read the message once it is visible.
+   */
   private Part asReadable(Part part) {
     boolean readable = access.allows(new Need(Resource.topic(part.queue().topic()), Access.READ));
     return readable

@@ -7,7 +7,9 @@ import io.escrowmq.spi.protocol.security.Role;
 import java.util.List;
 import java.util.Optional;
 
-/** Sessions of devices for one caller. They show names and figures, never a message. */
+/**
+ * Checks one caller's permissions on device sessions. Sessions expose names and statistics, never messages.
+ */
 record CheckedDevices(DeviceDesk desk, Access access) implements DeviceDesk {
 
   @Override
@@ -22,14 +24,15 @@ record CheckedDevices(DeviceDesk desk, Access access) implements DeviceDesk {
     return desk.find(user, clientId);
   }
 
-  /** What waits for the session is lost to it, so an entry that denies a topic counts. */
+  /**
+   * Ending a session discards its pending messages, so any entry that denies a topic prevents the call.
+   */
   @Override
   public boolean end(String user, String clientId) {
     access.requireRole(Role.OPERATE, "end the session of a device");
     if (access.isDeniedTopics()) {
       throw access.refused(
-          ("user %s may not end the session of a device: it may be about any topic, and an entry"
-                  + " denies it some")
+          ("user %s may not end the session of a device: a session may cover any topic, and" + " an entry denies the user some topics")
               .formatted(access.user().name()));
     }
     return access.asAuthor(() -> desk.end(user, clientId));

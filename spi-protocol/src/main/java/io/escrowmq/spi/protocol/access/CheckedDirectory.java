@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Groups as operators manage them, for one caller. */
+/**
+ * Checks one caller's permissions on group administration.
+ */
 record CheckedDirectory(BrokerServices broker, GroupDirectory groups, Access access)
     implements GroupDirectory {
 

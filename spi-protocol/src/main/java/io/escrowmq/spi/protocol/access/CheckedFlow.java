@@ -4,7 +4,9 @@ import io.escrowmq.spi.protocol.Flow;
 import io.escrowmq.spi.protocol.security.Resource;
 import java.util.Optional;
 
-/** Traffic for one caller: a group's own traffic belongs to the group. */
+/**
+ * Checks one caller's permissions on traffic statistics. A group's traffic is checked against the group.
+ */
 record CheckedFlow(Flow flow, Access access) implements Flow {
 
   @Override

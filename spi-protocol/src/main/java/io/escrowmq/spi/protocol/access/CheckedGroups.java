@@ -10,7 +10,7 @@ import java.util.List;
 record CheckedGroups(GroupServices groups, Access access) implements GroupServices {
 
   /**
-   * Everybody may say that it produces: what producers are asked is shown to those who may see it.
+   * Any user may register as a producer, because check-backs are sent only to producers that may see them.
    */
   @Override
   public boolean heartbeat(ClientConnection connection, Heartbeat heartbeat) {
@@ -28,7 +28,9 @@ record CheckedGroups(GroupServices groups, Access access) implements GroupServic
     return groups.heartbeat(connection, heartbeat);
   }
 
-  /** Takes away only what the connection announced: also from a group that it may not be in now. */
+  /**
+   * Removes only the connection's own registrations, so the call is allowed even after the group permission was revoked.
+   */
   @Override
   public void unregister(
       ClientConnection connection, String clientId, String producerGroup, String consumerGroup) {
@@ -36,7 +38,9 @@ record CheckedGroups(GroupServices groups, Access access) implements GroupServic
     groups.unregister(connection, clientId, producerGroup, consumerGroup);
   }
 
-  /** The protocol's own word, whoever the client was. */
+  /**
+   * Unchecked, because the call comes from the protocol and not from the client.
+   */
   @Override
   public void connectionClosed(ClientConnection connection) {
     groups.connectionClosed(connection);

@@ -4,7 +4,9 @@ import io.escrowmq.spi.protocol.QueueHandover;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.concurrent.CompletionStage;
 
-/** Order among members for one caller. */
+/**
+ * Checks one caller's permissions on queue handover.
+ */
 record CheckedHandover(QueueHandover handover, Access access) implements QueueHandover {
 
   @Override

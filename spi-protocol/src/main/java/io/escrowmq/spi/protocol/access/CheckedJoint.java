@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Transactions of several messages for one caller. The broker refuses a group that is not the
- * transaction's own, so the right on the group that a request names is the right on the
- * transaction.
+ * Checks one caller's permissions on multi-message transactions. The broker rejects a group that does not own the transaction, so checking the group named in the request is sufficient.
  */
 record CheckedJoint(BrokerServices broker, JointServices joint, Access access)
     implements JointServices {

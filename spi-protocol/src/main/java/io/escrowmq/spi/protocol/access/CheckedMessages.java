@@ -40,8 +40,7 @@ record CheckedMessages(BrokerServices broker, MessageDesk desk, Access access)
   }
 
   /**
-   * Dead letters for one caller: who may change a group may send its letters again, unless he is
-   * denied to see them or to send to their topics.
+   * Checks one caller's permissions on dead letters. A caller that may update a group may resend the group's dead letters, unless an entry denies reading them or sending to their topics.
    */
   private record CheckedLetters(OffsetServices offsets, DeadLetterDesk desk, Access access)
       implements DeadLetterDesk {

@@ -5,7 +5,9 @@ import io.escrowmq.spi.protocol.security.Resource;
 import java.util.List;
 import java.util.Optional;
 
-/** Popping or pulling, as decided for groups, for one caller. */
+/**
+ * Checks one caller's permissions on the pop and pull modes of groups.
+ */
 record CheckedModes(RequestModes modes, Access access) implements RequestModes {
 
   @Override

@@ -57,7 +57,9 @@ record CheckedOffsets(OffsetServices offsets, Access access) implements OffsetSe
     return shown;
   }
 
-  /** The right is asked on the topic of the message that is there; where there is none, on none. */
+  /**
+   * Checks the permission on the topic of the message found. If there is no message, only authentication is required.
+   */
   @Override
   public Optional<Message> at(long position) {
     Principal _ = access.user();
@@ -70,7 +72,9 @@ record CheckedOffsets(OffsetServices offsets, Access access) implements OffsetSe
     access.requireUnnamed(message, Access.READ, "look at the message at this address");
   }
 
-  /** What the caller may not see is left out; if that is all there is, he hears why. */
+  /**
+   * Omits the messages that the caller may not see. If all results are omitted, throws with the reason.
+   */
   @Override
   public MessageIndex.Answer find(MessageIndex.Query query) {
     access.requireMessages(query.topic(), Access.READ);

@@ -14,7 +14,9 @@ import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import java.util.Map;
 
-/** What operators see and do, for one caller. */
+/**
+ * Checks one caller's permissions on monitoring and administration.
+ */
 record CheckedOperations(BrokerServices broker, Operations operations, Access access)
     implements Operations {
 

@@ -12,7 +12,9 @@ import java.util.concurrent.CompletionStage;
 
 record CheckedPopping(PopServices popping, Access access) implements PopServices, PopLeases {
 
-  /** Asked again when there is something: a user may lose the right while it waits. */
+  /**
+   * Checks the permission again on the response, because the user may lose it during the wait.
+   */
   @Override
   public CompletionStage<PopAnswer> pop(PopRequest request) {
     return Access.stage(
@@ -27,7 +29,9 @@ record CheckedPopping(PopServices popping, Access access) implements PopServices
                 }));
   }
 
-  /** To the other members, at once. If that fails, they get them when the lease is over. */
+  /**
+   * Returns the messages to the other members immediately. If that fails, the messages are redelivered when the lease expires.
+   */
   private void giveBack(PopRequest request, PopAnswer refused) {
     try (refused) {
 

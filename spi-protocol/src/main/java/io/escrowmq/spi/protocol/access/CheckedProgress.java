@@ -29,7 +29,9 @@ record CheckedProgress(GroupProgress progress, Access access, Skips skips)
     return all;
   }
 
-  /** Without topics that an entry keeps from the caller. */
+  /**
+   * Omits the topics that an ACL entry denies to the caller.
+   */
   private Map<QueueId, Long> shown(Map<QueueId, Long> offsets) {
     if (!access.isDeniedTopics()) {
       return offsets;

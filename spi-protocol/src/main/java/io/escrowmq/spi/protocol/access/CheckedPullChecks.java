@@ -9,7 +9,9 @@ import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.storage.Message;
 import java.util.Optional;
 
-/** Open transactions for producers that look by themselves: each sees what it may decide about. */
+/**
+ * Checks the permissions of a producer that polls for its open transactions. The producer sees only the transactions that it may decide.
+ */
 record CheckedPullChecks(TransactionDesk desk, Access access) implements PullChecks {
 
   @Override
@@ -36,7 +38,9 @@ record CheckedPullChecks(TransactionDesk desk, Access access) implements PullChe
         : new TransactionDesk.Verdict.NotFound();
   }
 
-  /** Whether the group has such a transaction; refuses who may not decide about it. */
+  /**
+   * Whether the transaction belongs to the group. Throws if the caller may not decide the transaction.
+   */
   private boolean isTheirs(String handle, String producerGroup) {
     access.requireProducer();
     Optional<TransactionEntry> found =

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What the retention did, for who may look after the cluster. */
+/**
+ * Checks one caller's permissions on the retention report, which requires permissions on the cluster.
+ */
 record CheckedRetention(RetentionReport report, Access access) implements RetentionReport {
 
   @Override

@@ -8,8 +8,7 @@ import io.escrowmq.spi.protocol.security.Principal;
 import java.util.List;
 
 /**
- * Routes for one caller. A route is for every known user: a client that may not use a topic must
- * get as far as the refusal that says so.
+ * Checks one caller's permissions on routes. Any authenticated user may look up a route, so that a client without permission on a topic reaches the broker and gets a permission error.
  */
 record CheckedRoutes(Routes routes, Access access) implements Routes {
 

@@ -5,7 +5,9 @@ import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
 import java.util.List;
 
-/** When producers are asked about their transactions: for operators. */
+/**
+ * Checks one caller's permissions on check-back rules, which require an operator role.
+ */
 record CheckedRules(CheckRulesDesk rules, Access access) implements CheckRulesDesk {
 
   private void requireToLook() {
@@ -37,8 +39,7 @@ record CheckedRules(CheckRulesDesk rules, Access access) implements CheckRulesDe
     if (wanted.onGiveUp().filter(OnGiveUp.ROLLBACK::equals).isPresent()
         && access.isDeniedTopics()) {
       throw access.refused(
-          ("user %s may not let transactions of group %s be rolled back by themselves: they"
-                  + " may be about a topic that an entry denies it")
+          ("user %s may not let transactions of group %s be rolled back automatically: they" + " may concern a topic that an entry denies the user")
               .formatted(access.user().name(), name));
     }
     rules.put(scope, name, wanted, operator);

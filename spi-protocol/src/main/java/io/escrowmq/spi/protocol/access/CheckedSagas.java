@@ -17,12 +17,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Sagas for one caller. What a saga sends, its sender sends: else {@link SagaDesk#TOPIC} would be a
- * way around rights.
+ * Checks one caller's permissions on sagas. A saga's commands count as sent by the caller; otherwise {@link SagaDesk#TOPIC} would bypass topic permissions.
  */
 record CheckedSagas(SagaDesk desk, Access access) implements SagaDesk {
 
-  /** Refuses a start, or a composed command, for a topic to which the caller may not send. */
+  /**
+   * Rejects a saga start or a composed command for a topic to which the caller may not send.
+   */
   static void requireToCause(BrokerServices broker, Access access, SendRequest request) {
     if (request.topic().equals(TOPIC)) {
       broker

@@ -28,7 +28,9 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
   private static final String DEAD_LETTERS = "%DLQ%";
   private static final String REPLIES = "_REPLY_TOPIC";
 
-  /** For what reads the store before it can be answered. */
+  /**
+   * Runs the checks that have to read the store.
+   */
   static final Executor BESIDE = task -> Thread.ofVirtual().name("rights-").start(task);
 
   @Override
@@ -54,7 +56,8 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
     return Access.stage(
         () -> {
           Need need = new Need(Resource.topic(request.topic()), Access.PUB);
-          // An answer of a step decides something, for which operators have a way with four eyes.
+          // A step's reply decides a saga, which operators must do under the four-eyes rule
+          // instead.
           if (request.topic().equals(SagaDesk.TOPIC) || !access.allowsByHand(Role.OPERATE, need)) {
             access.require(need);
           }
@@ -65,7 +68,9 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
         () -> access.asAuthor(() -> broker.sending().sendByHand(request)));
   }
 
-  /** A role alone does not suffice: what operators send by hand is on record each time. */
+  /**
+   * A role alone is not sufficient, because every manual send by an operator must be audited.
+   */
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
     return Access.stage(
@@ -73,7 +78,9 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
         () -> broker.sending().sendOnce(request, key.ownedBy(access.user().name())));
   }
 
-  /** The same holds here. */
+  /**
+   * As with {@link #sendOnce}, a role alone is not sufficient.
+   */
   @Override
   public RepeatableSends repeatable() {
     return this::sendRepeatable;
@@ -94,15 +101,15 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
     CheckedSagas.requireToCause(broker, access, request);
   }
 
-  /** Topics that the message claims to come from: whoever gets it takes it for one of theirs. */
+  /**
+   * Returns the topics that the message claims as its origin. Consumers treat the message as coming from those topics.
+   */
   private static List<String> origins(SendRequest request) {
     return MessageOrigin.all(request.topic(), request.propertiesText());
   }
 
   /**
-   * Whoever begins a transaction must be allowed to be a producer at all. And where a group's
-   * transactions are checked in its own database, the check finds what the sender chose: a stranger
-   * could have another's business transaction called off.
+   * Checks that the sender of a half message is not barred from producing transactions. If the group has its own check, the sender also needs permission on the group: the sender chooses the key that the check looks up, and could otherwise cancel another producer's business transaction.
    */
   private void requireProducer(SendRequest request) {
     boolean checked = broker.sending().transactions().hasOwnCheck(request.producerGroup());
@@ -123,9 +130,7 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
   }
 
   /**
-   * Consumers of the group take what is in its retry topic for messages of the topic that it says
-   * it came from. So it must come from there: it is the stored message that goes, or the sender may
-   * send to that topic.
+   * Consumers treat a message in their retry topic as coming from the origin topic that the message names. To prevent forgery, either the sender may send to the origin topic, or the stored original message is sent instead.
    */
   private CompletionStage<SendReceipt> sendToRetry(SendRequest request, Resource group) {
     List<String> origins = origins(request);
@@ -184,14 +189,18 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
                 .thenCompose(_ -> broker.sending().sendBack(request)));
   }
 
-  /** An address stands for one message for ever, so what is found here is what goes back. */
+  /**
+   * A position always refers to the same message, so the message checked here is the one that is sent back.
+   */
   private void requireToConsume(SendBackRequest request) {
     Optional<Message> found = broker.offsets().at(request.position());
     found.ifPresent(message ->
         access.requireUnnamed(message, Access.SUB, "give back the message at this address"));
   }
 
-  /** Whatever topic a reply names, it is passed to the client that it names. */
+  /**
+   * A reply goes to the client that it names regardless of its topic, so the cluster's reply topic is checked.
+   */
   @Override
   public CompletionStage<SendReceipt> reply(SendRequest request) {
     return Access.stage(
@@ -205,7 +214,7 @@ record CheckedSending(BrokerServices broker, Access access) implements SendServi
         () -> {
           access.requireTopic(topic, Access.PUB);
           if (MessageOrigin.holdsFailed(topic)) {
-            // It may have come from any topic, and to take it back would lose it for the group.
+            // The message may come from any topic, and recalling it would lose it for the group.
             access.requireSuperUser("take back a message that a group failed at");
           }
         },

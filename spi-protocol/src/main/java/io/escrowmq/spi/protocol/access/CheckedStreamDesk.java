@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Stream applications for one operator. Why a task is parked may quote one of its inputs. */
+/**
+ * Checks one operator's permissions on stream applications. Denied input topics apply, because the reason why a task is parked may quote an input.
+ */
 record CheckedStreamDesk(StreamDesk desk, Access access) implements StreamDesk {
 
   @Override

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Streams for one caller. State and events on their way are made of the inputs, so every call takes
- * the right to consume all of them, as the application's group.
+ * Checks one caller's permissions on streams. State and intermediate events are derived from the inputs, so every call requires permission to consume all inputs as the application's group.
  */
 record CheckedStreams(StreamServices streams, Access access) implements StreamServices {
 
@@ -36,7 +35,9 @@ record CheckedStreams(StreamServices streams, Access access) implements StreamSe
     return streams.take(request, from);
   }
 
-  /** Asked again afterwards: a user may lose the right while it waits. */
+  /**
+   * Checks the permission again afterwards, because the user may lose it during the wait.
+   */
   @Override
   public ReadEvents.Answer events(ReadEvents request) {
     requireToRead(request.application());

@@ -14,7 +14,9 @@ import java.util.Optional;
 record CheckedTopics(BrokerServices broker, TopicServices topics, Access access)
     implements TopicServices {
 
-  /** For every known user, as {@link CheckedRoutes#of}. */
+  /**
+   * Allowed for every authenticated user, like {@link CheckedRoutes#of}.
+   */
   @Override
   public Optional<TopicConfig> route(String topic) {
     Principal _ = access.user();
@@ -30,7 +32,7 @@ record CheckedTopics(BrokerServices broker, TopicServices topics, Access access)
   @Override
   public void createOrUpdate(TopicConfig topic) {
     access.requireTopic(topic.name(), Access.CREATE);
-    // Settings such as the retention decide about the messages, too.
+    // Settings such as the retention also affect the topic's messages.
     new FailedMessages(broker, access).require(topic.name(), Access.UPDATE);
     topics.createOrUpdate(topic);
   }
@@ -45,7 +47,7 @@ record CheckedTopics(BrokerServices broker, TopicServices topics, Access access)
   public void requireToSend(String topic) {
     Resource target = Resource.topic(topic);
     if (!access.allowsByHand(Role.OPERATE, new Need(target, Access.PUB))) {
-      // Whoever consumes in a group gives messages back to its retry topic.
+      // Any consumer of a group may send messages back to the group's retry topic.
       access.require(target, target.type() == ResourceType.GROUP ? Access.SUB : Access.PUB);
     }
   }

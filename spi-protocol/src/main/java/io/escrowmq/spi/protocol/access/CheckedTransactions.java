@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Ending transactions for one caller. Who may decide is asked of the held message's own topic and
- * group, whatever the request says: its handle may have come from anywhere.
+ * Checks one caller's permission to end transactions. The check uses the held message's own topic and group, not those in the request, because the handle may have come from anywhere.
  */
 record CheckedTransactions(TransactionServices transactions, Access access)
     implements TransactionServices {
@@ -37,13 +36,13 @@ record CheckedTransactions(TransactionServices transactions, Access access)
   private void requireToDecide(String topic, String producerGroup) {
     boolean may =
         topic.isEmpty()
-            // Nothing is left that could be decided, and whoever never sends is told nothing.
+            // Nothing is left to decide, but a user that may not send anywhere must not learn the
+            // result.
             ? access.user().mayAnywhere(Action.PUB)
             : access.allows(ProducerRights.toDecide(topic, producerGroup));
     if (!may) {
       throw access.refused(
-          ("user %s may not decide this transaction: it takes the right to Pub on the"
-                  + " message's topic, for several messages on their producer group")
+          ("user %s may not decide this transaction: that requires the right to Pub on the" + " message's topic, for several messages on their producer group")
               .formatted(access.user().name()));
     }
   }
@@ -60,7 +59,9 @@ record CheckedTransactions(TransactionServices transactions, Access access)
     return found;
   }
 
-  /** Only a transaction of this topic is meant, so the topic's right will do. */
+  /**
+   * The call affects only a transaction of this topic, so permission on the topic is sufficient.
+   */
   @Override
   public CompletionStage<Boolean> resumeChecks(String topic, long position, String operator) {
     return Access.stage(

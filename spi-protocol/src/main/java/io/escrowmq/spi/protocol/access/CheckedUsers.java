@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Users for one caller. Whoever may change them could give itself every right, so only
- * administrators may, and only they are given secrets.
+ * Checks one caller's permissions on users. A caller that can change users could grant itself any permission, so only administrators may change users and see secrets.
  */
 record CheckedUsers(Users users, Access access) implements Users {
 

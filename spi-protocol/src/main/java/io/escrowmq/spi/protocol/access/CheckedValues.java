@@ -4,7 +4,9 @@ import io.escrowmq.spi.protocol.NamedValues;
 import java.util.Map;
 import java.util.Optional;
 
-/** Texts of tools for one caller. */
+/**
+ * Checks one caller's permissions on the named values of tools.
+ */
 record CheckedValues(NamedValues values, Access access) implements NamedValues {
 
   @Override

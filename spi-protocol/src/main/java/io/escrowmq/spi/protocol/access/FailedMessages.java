@@ -15,17 +15,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What groups failed at, before somebody changes or deletes the topics where it is: an entry that
- * denies him the topic of one of the messages keeps him from that. Blocks, and reads all of them
- * where the caller is denied anything about topics; else nothing.
- *
- * @param broker without rights
+ * Guards changes to and deletions of retry and dead-letter topics: the operation is rejected if an ACL entry denies the caller the origin topic of any message in them. Blocks. Reads all the messages if the caller has an entry that denies a topic, and nothing otherwise.
+ * @param broker the unchecked services
  */
 record FailedMessages(BrokerServices broker, Access access) {
 
   private static final int AT_ONCE = 500;
 
-  /** Refuses to delete a group that failed at messages of such a topic, or reads one. */
+  /**
+   * Rejects the deletion of a group that reads a denied topic or has failed messages from one.
+   */
   void requireToDelete(String group) {
     if (!access.isDeniedTopics()) {
       return;
@@ -38,7 +37,9 @@ record FailedMessages(BrokerServices broker, Access access) {
     require(MessageOrigin.deadLettersOf(group), Access.DELETE);
   }
 
-  /** Refuses to change or delete a topic in which such a message is; others have none. */
+  /**
+   * Rejects a change to or the deletion of a retry or dead-letter topic that contains a message from a denied topic.
+   */
   void require(String topic, Set<Action> anyOf) {
     if (!MessageOrigin.holdsFailed(topic) || !access.isDeniedTopics()) {
       return;

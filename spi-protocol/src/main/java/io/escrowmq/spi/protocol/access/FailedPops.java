@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Popping messages that a group failed at. They came from other topics, so they are looked at
- * before they are handed over: one that is taken from the group and then refused would lose an
- * attempt.
+ * Pops from retry and dead-letter topics. The messages come from other topics, so they are peeked and checked before they are leased: a message that is leased and then rejected would use up an attempt.
  */
 record FailedPops(PopServices popping, Access access) {
 
@@ -32,8 +30,7 @@ record FailedPops(PopServices popping, Access access) {
   }
 
   /**
-   * The answer up to the first message that the caller may not consume; refused if that is the
-   * first of all. What was handed over all the same comes back to the group by itself.
+   * Truncates the response before the first message that the caller may not consume, and throws if that is the first message. Omitted messages that were leased are redelivered automatically.
    */
   PopAnswer allowed(PopAnswer answer) {
     MessageRights rights = access.messages(Access.SUB);

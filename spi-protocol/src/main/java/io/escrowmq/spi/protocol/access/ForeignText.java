@@ -2,14 +2,18 @@ package io.escrowmq.spi.protocol.access;
 
 import java.util.regex.Pattern;
 
-/** Names and reasons that come from a peer, on their way into a log or a message. Stateless. */
+/**
+ * Sanitizes names and reasons from a peer before they are written to a log or an error message. Stateless.
+ */
 public final class ForeignText {
 
   private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
   private ForeignText() {}
 
-  /** The text without control characters: it must not look like lines of the log. */
+  /**
+   * Replaces control characters, so that the text cannot forge log lines.
+   */
   public static String inOneLine(String text) {
     return CONTROL.matcher(text).replaceAll("?");
   }

@@ -18,14 +18,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Whether a caller may do something with stored messages. It is asked on the topic that a message
- * is in, and where a group keeps what it failed at, on the topics that the message came from too: a
- * retry topic gives nobody a right that he has not there, and what an entry denies is open nowhere.
- * For one request and one thread.
+ * Checks a caller's permissions on stored messages. The check covers the message's topic and, for retry and dead-letter topics, the message's origin topics: a retry topic grants no access that the caller lacks on the origin, and a denying entry applies everywhere. For use by one request on one thread.
  */
 final class MessageRights {
 
-  /** Their messages tell about messages of all topics. */
+  /**
+   * The topics whose messages describe messages of all other topics.
+   */
   private static final Set<String> TELL_OF_OTHERS =
       Set.of("EMQ_SYS_TX_AUDIT", "RMQ_SYS_TRACE_TOPIC");
 
@@ -34,7 +33,9 @@ final class MessageRights {
   private final Set<Action> anyOf;
   private final Map<Place, Optional<String>> known = new HashMap<>();
 
-  /** What the answer depends on. */
+  /**
+   * The inputs on which a result depends.
+   */
   private record Place(String topic, List<String> origins) {}
 
   MessageRights(Principal user, InetAddress from, Set<Action> anyOf) {
@@ -43,28 +44,33 @@ final class MessageRights {
     this.anyOf = anyOf;
   }
 
-  /** Why the caller may not; empty if he may. */
+  /**
+   * Returns the reason for rejecting the caller, or empty if the operation is allowed.
+   */
   Optional<String> refusal(Message message) {
     return refusal(message.topic(), MessageOrigin.all(message));
   }
 
   /**
-   * The same for a message that says so much of itself.
-   *
-   * @param origins as {@link MessageOrigin#all} gives them
+   * Like {@link #refusal(Message)}, for a message with this topic and these origins.
+   * @param origins the result of {@link MessageOrigin#all}
    */
   Optional<String> refusal(String topic, List<String> origins) {
     return known.computeIfAbsent(new Place(topic, origins), this::judge);
   }
 
-  /** Why an entry keeps the caller from this, whatever rights he has; empty if none does. */
+  /**
+   * Returns the reason if an ACL entry denies the operation regardless of other permissions; otherwise empty.
+   */
   Optional<String> denial(String topic, List<String> origins) {
     return Stream.concat(Stream.of(topic), origins.stream())
         .flatMap(it -> denied(it).stream())
         .findFirst();
   }
 
-  /** Messages of a topic; those that the caller may not see are there without their contents. */
+  /**
+   * Returns the messages, with the contents removed from those that the caller may not see.
+   */
   List<Message> shown(List<Message> messages) {
     return messages.stream()
         .map(message -> refusal(message).map(why -> Withheld.of(message, why)).orElse(message))
@@ -74,7 +80,7 @@ final class MessageRights {
   private Optional<String> judge(Place place) {
     Optional<String> missing = missing(place.topic());
     if (missing.isEmpty() && MessageOrigin.isRetry(place.topic()) && !place.origins().isEmpty()) {
-      // The right on a dead-letter topic is one of its own: there only a denial counts.
+      // A dead-letter topic has its own permission, so only denials on the origins apply there.
       missing = missing(place.origins().getFirst());
     }
     return missing.or(() -> denial(place.topic(), place.origins()));
@@ -88,24 +94,25 @@ final class MessageRights {
     Need need = need(topic);
     if (topic.equals(SagaDesk.TOPIC) && user.isDeniedTopics() && !anyOf.contains(Action.PUB)) {
       return Optional.of(
-          "user %s may not read %s: it has commands for all topics, and an entry denies it some"
+          ("user %s may not read %s: it has commands for all topics, and an entry denies the" + " user some topics")
               .formatted(user.name(), topic));
     }
     if (TELL_OF_OTHERS.contains(topic)
         && user.isDeniedTopics()
         && user.allowedBy(Role.LOOK, need, from)) {
       return Optional.of(
-          ("user %s may not look into %s by its role: it tells about all topics, and an"
-                  + " entry denies it some")
+          ("user %s may not look into %s by its role: it tells about all topics, and an" + " entry denies the user some topics")
               .formatted(user.name(), topic));
     }
-    // A role may allow one of the actions where an entry denies another: then the entry counts.
+    // If a role allows one of the actions and an entry denies another, the entry wins.
     return Stream.concat(Stream.of(need), ofGroup(topic).stream())
         .flatMap(it -> user.denial(it, from).map(entry -> Access.denied(user, it, entry)).stream())
         .findFirst();
   }
 
-  /** A retry topic is its group's anyway; whoever is denied the group is denied its letters too. */
+  /**
+   * Denying a group also denies its dead letters. A retry topic already maps to its group.
+   */
   private Optional<Need> ofGroup(String topic) {
     return MessageOrigin.groupOfLetters(topic).map(it -> new Need(Resource.group(it), anyOf));
   }

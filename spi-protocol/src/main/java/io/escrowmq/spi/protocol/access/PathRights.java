@@ -15,29 +15,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What callers may do with the paths of devices, as of now. Everything is allowed where nobody is
- * asked. Thread-safe, from memory.
+ * Checks callers' current permissions on device paths. Everything is allowed if authentication is disabled. Thread-safe; served from memory.
  */
 public final class PathRights {
 
   private final Access nobody;
 
-  /** Those of a broker's users. */
+  /**
+   * Creates a checker for a broker's users.
+   */
   public PathRights(BrokerServices broker) {
     this(broker.authority(), broker.identity().cluster());
   }
 
-  /** The same for a broker that is being put together. */
+  /**
+   * Creates a checker for a broker that is still being assembled.
+   */
   public PathRights(Authority authority, String cluster) {
     this.nobody = new Access(authority, Caller.NOBODY, Resource.cluster(cluster));
   }
 
-  /** False once the caller's user is deleted or disabled, or has another secret. */
+  /**
+   * Returns false once the caller's user is deleted or disabled, or its secret has changed.
+   */
   public boolean isKnown(Caller caller) {
     return !nobody.authority().enforced() || caller.now(nobody.authority()).isPresent();
   }
 
-  /** Refuses who may not send to a path. */
+  /**
+   * Throws unless the caller may publish to the path.
+   */
   public void requireToPublish(Caller caller, String path) {
     if (nobody.authority().enforced()) {
       nobody.of(caller).require(DevicePaths.resourceOf(path), Access.PUB);
@@ -45,8 +52,7 @@ public final class PathRights {
   }
 
   /**
-   * Refuses who may not read what a filter has before its first wildcard. If that is nothing,
-   * refuses who may read nothing. Each message needs {@link #mayRead} as well.
+   * Throws unless the caller may read the part of the filter before the first wildcard. If that part is empty, the caller must be allowed to read at least one resource. Each message must also pass {@link #mayRead}.
    */
   public void requireToSubscribe(Caller caller, String filter) {
     if (!nobody.authority().enforced()) {
@@ -60,7 +66,9 @@ public final class PathRights {
     }
   }
 
-  /** Whether the caller may have a message of this path. */
+  /**
+   * Whether the caller may receive a message with this path.
+   */
   public boolean mayRead(Caller caller, String path) {
     if (!nobody.authority().enforced()) {
       return true;
@@ -73,8 +81,7 @@ public final class PathRights {
   }
 
   /**
-   * Refuses who may not be a member of a group that gets what a filter wants of one topic. A member
-   * cannot pass a message over, so it needs the group, the topic, and every path of the filter.
+   * Throws unless the caller may join a group that receives the filter's matches in one topic. A member cannot skip a message, so the caller needs permission on the group, the topic and every path that the filter matches.
    */
   public void requireToShare(Caller caller, String filter, String group) {
     if (nobody.authority().enforced()) {
@@ -86,7 +93,9 @@ public final class PathRights {
     }
   }
 
-  /** False where {@link #requireToShare} refuses. */
+  /**
+   * Whether {@link #requireToShare} would succeed.
+   */
   public boolean mayShare(Caller caller, String filter, String group) {
     return !nobody.authority().enforced()
         || caller
@@ -110,8 +119,7 @@ public final class PathRights {
   }
 
   /**
-   * The filter with its wildcards filled in from a pattern: if the pattern keeps a user from any of
-   * the filter's paths, then from this one. A + that remains is a text that no entry names.
+   * Fills the filter's wildcards from a pattern. If the pattern denies any path of the filter, the pattern also denies the returned path. A remaining + stands for a level that no entry names.
    */
   private static String nearest(String filter, ResourcePattern pattern) {
     boolean open = pattern.match() == ResourcePattern.Match.PREFIXED;

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Moves of a group in its retry topic, which decide about messages of other topics: whoever goes
- * past one loses it for the group, and must have the right on it. Blocks.
- *
- * @param offsets of the broker, without rights
+ * Guards changes to a group's offset in its retry topic, which affect messages of other topics. Skipping a message loses it for the group, so the caller needs permission on that message. Blocks.
+ * @param offsets the broker's unchecked offset services
  */
 record Skips(OffsetServices offsets, Access access) {
 
   private static final int AT_ONCE = 256;
 
-  /** Refuses a move that a message between here and there forbids. */
+  /**
+   * Rejects an offset change if the caller lacks permission on any message between the old and the new offset.
+   */
   void require(String group, QueueId queue, long to) {
     if (!MessageOrigin.isRetry(queue.topic())) {
       return;
@@ -42,7 +42,9 @@ record Skips(OffsetServices offsets, Access access) {
     }
   }
 
-  /** Why a group does not get past a message, for people. */
+  /**
+   * Explains why a group cannot advance past a message.
+   */
   static String stuck(Message message, String refusal) {
     return "message %s of %s came from another topic, and %s"
         .formatted(message.queueOffset(), message.queueId(), refusal);

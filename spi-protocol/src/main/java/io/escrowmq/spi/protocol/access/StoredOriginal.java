@@ -11,19 +11,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The message that a consumer gives back by sending it to its retry topic (source: Apache RocketMQ
- * 4.x/5.x, {@code sendMessageBack} of its push consumer). Official clients do so where the request
- * for it failed, and at the end of an ordered message's attempts. Blocks.
- *
- * @param sent as the consumer sent it
- * @param topic where it says that the message came from
+ * Finds the stored original of a message that a consumer sends directly to its retry topic (source: Apache RocketMQ 4.x/5.x, {@code sendMessageBack} of the push consumer). Official clients do this when the send-back request has failed, and after the last attempt of an ordered message. Blocks.
+ * @param sent the request as the consumer sent it
+ * @param topic the origin topic that the consumer claims
  */
 record StoredOriginal(OffsetServices offsets, SendRequest sent, String topic) {
 
   private static final int MOST_WITH_ONE_ID = 32;
   private static final int POSITION_DIGITS = 16;
 
-  /** What the consumer says about the attempts, and nothing else, comes from the consumer. */
+  /**
+   * The only properties taken from the consumer: those that describe the attempts.
+   */
   private static final List<String> OF_THE_CONSUMER =
       List.of(
           MessageProperties.DELAY_LEVEL,
@@ -31,7 +30,9 @@ record StoredOriginal(OffsetServices offsets, SendRequest sent, String topic) {
           "RECONSUME_TIME",
           "MAX_RECONSUME_TIMES");
 
-  /** The stored message; empty if there is none. */
+  /**
+   * Returns the stored message, or empty if there is none.
+   */
   Optional<Message> find() {
     return property(MessageProperties.UNIQUE_KEY)
         .flatMap(this::byId)
@@ -43,7 +44,9 @@ record StoredOriginal(OffsetServices offsets, SendRequest sent, String topic) {
     return MessageProperties.find(sent.propertiesText(), name);
   }
 
-  /** Clients may give several messages one id: then it is the one with this body. */
+  /**
+   * Clients may give several messages the same id; the body then selects the message.
+   */
   private Optional<Message> byId(String id) {
     List<Message> found =
         offsets
@@ -73,7 +76,9 @@ record StoredOriginal(OffsetServices offsets, SendRequest sent, String topic) {
     }
   }
 
-  /** The same request with the stored message in it, which knows best where it came from. */
+  /**
+   * Returns the request with the contents of the stored message, which is authoritative for the origin.
+   */
   SendRequest withContentsOf(Message original) {
     String text = original.propertiesText();
     for (String name : OF_THE_CONSUMER) {

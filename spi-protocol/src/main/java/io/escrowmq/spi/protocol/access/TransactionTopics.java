@@ -11,13 +11,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * To which topics the messages of transactions go, also where there are several. Blocks.
- *
- * @param broker without rights
+ * Finds the destination topics of transactions, including multi-message transactions. Blocks.
+ * @param broker the unchecked services
  */
 record TransactionTopics(BrokerServices broker) {
 
-  /** Of a transaction; none if that is forgotten, or there is no such transaction. */
+  /**
+   * Returns a transaction's topics; empty if the transaction does not exist or its topics are no longer known.
+   */
   List<String> of(String handle) {
     return desk().find(handle).map(it -> of(it.entry())).orElse(List.of());
   }
@@ -46,7 +47,9 @@ record TransactionTopics(BrokerServices broker) {
         .toList();
   }
 
-  /** Of what a record of the trail tells about. */
+  /**
+   * Returns the topics that an audit record concerns.
+   */
   List<String> of(AuditEvent event) {
     if ("TOPIC".equals(String.valueOf(event.more().get("scope")))) {
       return List.of(String.valueOf(event.more().get("name")));
@@ -61,7 +64,9 @@ record TransactionTopics(BrokerServices broker) {
         : List.of(topic);
   }
 
-  /** Where the messages of a decided transaction of several went. */
+  /**
+   * Returns the destination topics of a decided multi-message transaction.
+   */
   private static Stream<String> held(AuditEvent event) {
     return event.more().get("holds") instanceof Collection<?> holds
         ? holds.stream()

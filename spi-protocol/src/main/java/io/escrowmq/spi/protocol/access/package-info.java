@@ -1,9 +1,5 @@
 /**
- * The services of a broker for one caller: the same interfaces, and each call asks first whether
- * the caller may do that to the thing that it is about. Which right a call needs is written beside
- * the call, nowhere else, so that every protocol asks for the same.
- *
- * <p>Start at {@link io.escrowmq.spi.protocol.access.CheckedBroker}.
+ * Permission-checking wrappers around the broker's services. Each wrapper implements the same interface for one caller, and first checks the caller's permission on the affected resource. The permission that a call requires is defined only here, so that all protocols enforce the same rules. <p>Start at {@link io.escrowmq.spi.protocol.access.CheckedBroker}.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.access;

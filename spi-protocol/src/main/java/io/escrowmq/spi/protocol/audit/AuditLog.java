@@ -4,23 +4,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What operators changed. Blocking, thread-safe. */
+/**
+ * The log of changes made by operators. Blocking and thread-safe.
+ */
 public interface AuditLog {
 
-  /** Most entries on one page. */
+  /**
+   * The maximum number of entries per page.
+   */
   int MAX_LIMIT = 500;
 
   /**
-   * Which entries.
-   *
-   * @param fromMs first moment, inclusive
-   * @param toMs last moment, exclusive
-   * @param user empty for everybody
-   * @param action an action, or the beginning of some that ends in a dot ({@code topic.}); empty
-   *     for all
-   * @param subject part of a name, letter case ignored; empty for all
-   * @param limit most entries, 1 to {@link #MAX_LIMIT}
-   * @param cursor where another page ended
+   * A query for entries.
+   * @param fromMs the start time, inclusive
+   * @param toMs the end time, exclusive
+   * @param user empty for all users
+   * @param action an action, or an action prefix that ends in a dot ({@code topic.}); empty for all actions
+   * @param subject a case-insensitive substring of the name; empty for all subjects
+   * @param limit the maximum number of entries, 1 to {@link #MAX_LIMIT}
+   * @param cursor the cursor of the previous page
    */
   record Query(
       long fromMs,
@@ -32,10 +34,8 @@ public interface AuditLog {
       Optional<String> cursor) {}
 
   /**
-   * Some entries, newest first. One page looks at a bounded number of entries: it may be short,
-   * even empty, and not the last.
-   *
-   * @param cursor where to go on; empty at the end
+   * A page of entries, newest first. Each page scans a bounded number of entries, so a short or empty page is not necessarily the last.
+   * @param cursor the cursor for the next page; empty at the end
    */
   record Page(List<AuditEntry> entries, Optional<String> cursor) {
     public Page {
@@ -44,17 +44,17 @@ public interface AuditLog {
   }
 
   /**
-   * Records what the current {@link Author} did to something that is not in the store, such as the
-   * server itself.
-   *
+   * Records an action of the current {@link Author} on something outside the store, such as the server itself.
    * @param action for example {@code backup.begin}
-   * @param subject the name of what it was done to
-   * @param what for people and programs, without secrets
+   * @param subject the name of the affected resource
+   * @param what details for users and programs, without secrets
    */
   default void note(String action, String subject, Map<String, ?> what) {
     throw new UnsupportedOperationException("this server records only changes of its store");
   }
 
-  /** A page; refuses a limit or a cursor that cannot be. */
+  /**
+   * Returns a page of entries. Rejects an invalid limit or cursor.
+   */
   Page entries(Query query);
 }

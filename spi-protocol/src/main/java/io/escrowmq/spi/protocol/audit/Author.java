@@ -3,37 +3,49 @@ package io.escrowmq.spi.protocol.audit;
 import java.util.concurrent.Callable;
 
 /**
- * Somebody who asks for changes as an operator. A protocol makes the broker's blocking calls within
- * {@link #call}, and what they change is recorded in this name. Asked when a record is written, on
- * the thread that makes the call.
+ * The operator to whom audit records are attributed. A protocol makes the broker's blocking calls inside {@link #call}, and the resulting changes are recorded under this author. The methods are invoked on the calling thread when a record is written.
  */
 public interface Author {
 
-  /** The user; empty where nobody is asked and nobody said a name. */
+  /**
+   * Returns the user name; empty if authentication is disabled and no name was given.
+   */
   String user();
 
-  /** Where the client is: a protocol and an address, for example {@code rest@10.1.2.3}. */
+  /**
+   * Returns the client's protocol and address, for example {@code rest@10.1.2.3}.
+   */
   String from();
 
-  /** Why, in the author's words; empty if it was not said. */
+  /**
+   * Returns the reason that the author gave; empty if none.
+   */
   String reason();
 
-  /** Somebody that a protocol knows. */
+  /**
+   * Creates an author without a reason.
+   */
   static Author of(String user, String from) {
     return new KnownAuthor(user, from, "");
   }
 
-  /** The same, who has said why. */
+  /**
+   * Creates an author with a reason.
+   */
   static Author of(String user, String from, String reason) {
     return new KnownAuthor(user, from, reason);
   }
 
-  /** Who makes the call that this thread is in; nobody outside of {@link #call}. */
+  /**
+   * Returns the author of the current thread's call, or an anonymous author outside of {@link #call}.
+   */
   static Author current() {
     return KnownAuthor.CURRENT.orElse(KnownAuthor.NOBODY);
   }
 
-  /** Makes a call in this name. */
+  /**
+   * Runs a call on behalf of this author.
+   */
   default <T> T call(Callable<T> call) throws Exception {
     return ScopedValue.where(KnownAuthor.CURRENT, this).call(call::call);
   }

@@ -1,6 +1,8 @@
 package io.escrowmq.spi.protocol.audit;
 
-/** An author as texts. */
+/**
+ * An author with fixed values.
+ */
 record KnownAuthor(String user, String from, String reason) implements Author {
 
   static final ScopedValue<Author> CURRENT = ScopedValue.newInstance();

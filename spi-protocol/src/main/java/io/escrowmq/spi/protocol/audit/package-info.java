@@ -1,7 +1,5 @@
 /**
- * Who changed what: the record of everything that operators change, by any protocol. A protocol
- * says who asks for a change ({@link io.escrowmq.spi.protocol.audit.Author}), the broker writes the
- * record with the change, and {@link io.escrowmq.spi.protocol.audit.AuditLog} reads it.
+ * The audit log of all changes that operators make through any protocol. A protocol identifies the {@link io.escrowmq.spi.protocol.audit.Author} of a change, the broker writes the record together with the change, and {@link io.escrowmq.spi.protocol.audit.AuditLog} reads the records.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.audit;

@@ -3,18 +3,26 @@ package io.escrowmq.spi.protocol.devices;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** What the servers of a cluster know about its broker of devices. Thread-safe; may block. */
+/**
+ * Cluster-wide information about the device broker. Thread-safe; may block.
+ */
 public interface DeviceCluster {
 
-  /** Where a protocol listens at that broker, or did last; empty if it never did. */
+  /**
+   * Returns a protocol's current or last address on the device broker; empty if the protocol never listened there.
+   */
   Optional<InetSocketAddress> address(String protocol);
 
-  /** A key that only the servers of this cluster have; empty if nobody ever served that broker. */
+  /**
+   * Returns a secret key shared only by the servers of this cluster; empty if no server has ever served the device broker.
+   */
   Optional<byte[]> key(String purpose);
 
   /** Whether there are other brokers. */
   boolean hasOtherBrokers();
 
-  /** Whether another broker has the topic: devices would miss that part of it. */
+  /**
+   * Whether another broker hosts the topic. Devices would miss the messages stored there.
+   */
   boolean isElsewhere(String topic);
 }

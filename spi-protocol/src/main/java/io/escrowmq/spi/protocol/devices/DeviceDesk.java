@@ -3,46 +3,50 @@ package io.escrowmq.spi.protocol.devices;
 import java.util.List;
 import java.util.Optional;
 
-/** What operators see of devices and do about them. Thread-safe; blocks. */
+/**
+ * Administration of device sessions. Thread-safe and blocking.
+ */
 public interface DeviceDesk {
 
-  /** Most sessions of a page. */
+  /**
+   * The maximum number of sessions per page.
+   */
   int MAX_LIMIT = 1_000;
 
-  /** Sessions, by user and client id. */
+  /**
+   * Lists sessions, ordered by user and client id.
+   */
   Page list(Query query);
 
   /**
-   * One session.
-   *
-   * @param user empty where nobody logs in
+   * Finds one session.
+   * @param user empty if authentication is disabled
    */
   Optional<DeviceSession> find(String user, String clientId);
 
   /**
-   * Closes a session's connection, sends its will and forgets it, with a record in the audit log.
-   *
-   * @return false if there is no such session
+   * Closes a session's connection, publishes its will and deletes the session, with a record in the audit log.
+   * @return false if the session does not exist
    */
   boolean end(String user, String clientId);
 
-  /** What went wrong lately, since the broker started. From memory. */
+  /**
+   * Returns the recent problems since the broker started. Served from memory.
+   */
   List<DeviceTrouble> troubles();
 
   /**
-   * Which sessions are wanted.
-   *
-   * @param clientId what their client id begins with
-   * @param connected empty for those with and without a connection
+   * A query for sessions.
+   * @param clientId a prefix of the client id
+   * @param connected empty for both connected and disconnected sessions
    * @param limit 1 to {@link #MAX_LIMIT}
-   * @param cursor of the page before
+   * @param cursor the cursor of the previous page
    */
   record Query(String clientId, Optional<Boolean> connected, int limit, Optional<String> cursor) {}
 
   /**
-   * Some sessions.
-   *
-   * @param cursor present if there may be more
+   * A page of sessions.
+   * @param cursor present if there may be more sessions
    */
   record Page(List<DeviceSession> sessions, Optional<String> cursor) {
 

@@ -11,36 +11,45 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The queues of applications' topics; those of the system are not there. Thread-safe. */
+/**
+ * Read access to the queues of application topics. System topics are excluded. Thread-safe.
+ */
 public interface DeviceLog {
 
-  /** The names of all topics. From memory. */
+  /**
+   * Returns the names of all topics. Served from memory.
+   */
   List<String> topics();
 
-  /** How many queues a topic has; 0 if there is no such topic. From memory. */
+  /**
+   * Returns a topic's number of queues, or 0 if the topic does not exist. Served from memory.
+   */
   int queues(String topic);
 
-  /** Creates a topic that is missing, where a send would. Blocks. */
+  /**
+   * Creates a missing topic if a send would create it. Blocks.
+   */
   void createIfAllowed(String topic);
 
-  /** First and next offset. Blocks. */
+  /**
+   * Returns the first offset and the next offset of a queue. Blocks.
+   */
   QueueBounds bounds(QueueId queue);
 
   /**
-   * Consecutive messages as owned copies; none if there is none at the offset. Blocks.
-   *
-   * @throws BrokerException if the topic may not be read
+   * Reads consecutive messages as owned copies; returns none if there is no message at the offset. Blocks.
+   * @throws BrokerException if the topic is not readable
    */
   MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits);
 
   /**
-   * Tells of new messages, until the registration is closed. Both are called on threads of the
-   * store, and must not block.
-   *
-   * @param topics which are of interest now
+   * Reports new messages until the registration is closed. Both callbacks run on store threads and must not block.
+   * @param topics selects the topics that are currently of interest
    */
   Registration watch(Predicate<String> topics, Consumer<QueueId> arrivals);
 
-  /** For how long the store keeps a message at most. */
+  /**
+   * Returns the maximum time for which the store keeps a message.
+   */
   Duration retention();
 }

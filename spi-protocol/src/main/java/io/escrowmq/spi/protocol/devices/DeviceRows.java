@@ -11,7 +11,9 @@ import java.util.concurrent.CompletionStage;
 /** Tables whose names begin with {@value #PREFIX}. Thread-safe. */
 public interface DeviceRows {
 
-  /** What the names of these tables begin with. */
+  /**
+   * The prefix of these tables' names.
+   */
   String PREFIX = "device-";
 
   /** The row with this key. Blocks. */
@@ -21,22 +23,22 @@ public interface DeviceRows {
   List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit);
 
   /**
-   * Changes rows, all or nothing; also while the broker shuts down. Never blocks.
-   *
-   * @param changes puts, deletes and preconditions of rows
+   * Changes rows atomically, even while the broker shuts down. Never blocks.
+   * @param changes puts, deletes and row preconditions
    * @return false if a precondition failed
    */
   CompletionStage<Boolean> write(List<Mutation> changes);
 
   /**
-   * The time, in milliseconds since the epoch, before which everything was written at least so long
-   * ago, whatever the clock shows: see {@code RetentionClock}. 0 if that is unknown. Blocks.
+   * Returns a timestamp, in milliseconds since the epoch, such that everything written before it has at least the given age, regardless of the wall clock; see {@code RetentionClock}. Returns 0 if unknown. Blocks.
    */
   default long writtenBefore(Duration age) {
     return 0;
   }
 
-  /** The least time that a row can say if {@link #writtenBefore} is to judge it. Never blocks. */
+  /**
+   * Returns the minimum timestamp that a new row must carry for {@link #writtenBefore} to apply to it. Never blocks.
+   */
   default long reachedMs() {
     return 0;
   }

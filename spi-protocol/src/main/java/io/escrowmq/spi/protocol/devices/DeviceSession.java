@@ -3,15 +3,13 @@ package io.escrowmq.spi.protocol.devices;
 import java.util.List;
 
 /**
- * What the server keeps for one client.
- *
- * @param user empty where nobody logs in
- * @param address from which it connected last
- * @param sinceMs when it connected or left, milliseconds since the epoch
- * @param expirySeconds for how long it outlives its connection
- * @param unacknowledged messages that it was sent and has not acknowledged
- * @param behind messages of its topics that were not yet compared with its filters: at most so many
- *     wait for it
+ * The state that the server keeps for one client.
+ * @param user empty if authentication is disabled
+ * @param address the address of the last connection
+ * @param sinceMs when the client connected or disconnected, in milliseconds since the epoch
+ * @param expirySeconds how long the session outlives its connection
+ * @param unacknowledged the number of messages sent to the client and not yet acknowledged
+ * @param behind the number of messages in the session's topics that have not been matched against its filters; an upper bound for the pending messages
  */
 public record DeviceSession(
     String user,
@@ -30,8 +28,7 @@ public record DeviceSession(
 
   /**
    * A subscription.
-   *
-   * @param qos the highest with which it gets messages
+   * @param qos the maximum QoS of its deliveries
    */
   public record Filter(String filter, int qos) {}
 }

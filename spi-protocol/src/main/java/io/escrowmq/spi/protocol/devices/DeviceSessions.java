@@ -7,28 +7,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The sessions that a protocol has, for {@link DeviceDesk}. Thread-safe; blocks. */
+/**
+ * A protocol's sessions, exposed to {@link DeviceDesk}. Thread-safe and blocking.
+ */
 public interface DeviceSessions {
 
-  /** As {@link DeviceDesk#list}. */
+  /**
+   * See {@link DeviceDesk#list}.
+   */
   DeviceDesk.Page list(DeviceDesk.Query query);
 
-  /** As {@link DeviceDesk#find}. */
+  /**
+   * See {@link DeviceDesk#find}.
+   */
   Optional<DeviceSession> find(String user, String clientId);
 
   /**
-   * As {@link DeviceDesk#end}.
-   *
-   * @param record for the audit log; written with the end
+   * See {@link DeviceDesk#end}.
+   * @param record the audit log record, written together with the end of the session
    */
   boolean end(String user, String clientId, Mutation.Put record);
 
-  /** As {@link DeviceDesk#troubles}. */
+  /**
+   * See {@link DeviceDesk#troubles}.
+   */
   List<DeviceTrouble> troubles();
 
   /**
-   * For those of the queues that sessions read: the lowest offset that one of them still needs, or
-   * {@link Long#MAX_VALUE}. A full disk deletes nothing from there on.
+   * Returns, for each of these queues that sessions read, the lowest offset that a session still needs, or {@link Long#MAX_VALUE}. Messages from that offset on are not deleted because of a full disk.
    */
   default Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     return Map.of();

@@ -1,22 +1,29 @@
 package io.escrowmq.spi.protocol.devices;
 
 /**
- * Something about devices that an operator should know.
- *
- * @param user of the session; empty where nobody logs in, and for a topic
- * @param subject a client id, or a topic
- * @param count how often it happened, or to how many messages
- * @param atMs when last, milliseconds since the epoch
+ * A device problem that an operator should know about.
+ * @param user the session's user; empty if authentication is disabled or the subject is a topic
+ * @param subject a client id or a topic
+ * @param count the number of occurrences or of affected messages
+ * @param atMs the last occurrence, in milliseconds since the epoch
  */
 public record DeviceTrouble(Kind kind, String user, String subject, long count, long atMs) {
 
-  /** What can go wrong. */
+  /**
+   * The kind of problem.
+   */
   public enum Kind {
-    /** Connections with one client id push each other out. */
+    /**
+     * Connections with the same client id keep taking over each other's session.
+     */
     CLIENT_ID_SHARED,
-    /** Messages of a session's topics were deleted before it had read them. */
+    /**
+     * Messages of a session's topics were deleted before the session read them.
+     */
     MESSAGES_MISSED,
-    /** Another broker has a part of a topic, which devices do not get. */
+    /**
+     * Another broker hosts part of a topic, and devices do not receive that part.
+     */
     TOPIC_ELSEWHERE
   }
 }

@@ -4,22 +4,29 @@ import io.escrowmq.spi.storage.Message;
 import java.util.List;
 import java.util.Optional;
 
-/** The last retained message of each path. It outlives the retention. Thread-safe; blocks. */
+/**
+ * The last retained message of each path. Retained messages are exempt from retention. Thread-safe and blocking.
+ */
 public interface RetainedMessages {
 
-  /** Most paths that have one. */
+  /**
+   * The maximum number of paths with a retained message.
+   */
   int MOST = 100_000;
 
-  /** Longest body of one. */
+  /**
+   * The maximum body size of a retained message.
+   */
   int MOST_BYTES = 256 * 1024;
 
   /**
-   * Paths that have one and begin so, in the order of their bytes.
-   *
-   * @param after the last path of the page before; empty for the first page
+   * Lists the paths with this prefix that have a retained message, in byte order.
+   * @param after the last path of the previous page; empty for the first page
    */
   List<String> paths(String prefix, String after, int limit);
 
-  /** That of a path. */
+  /**
+   * Returns the retained message of a path.
+   */
   Optional<Message> find(String path);
 }

@@ -9,17 +9,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request says by HTTP Basic about who sends it.
- *
- * @param name empty if it says nothing
- * @param secret empty if what it says cannot be read as a name and a secret
+ * The HTTP Basic credentials of a request.
+ * @param name empty if the request has no credentials
+ * @param secret empty if the credentials cannot be parsed as a name and a secret
  */
 public record BasicLogin(String name, Optional<String> secret) {
 
   private static final String BASIC = "Basic ";
 
   /**
-   * @param header {@code Authorization}; null if there is none
+   * Parses credentials.
+   * @param header the {@code Authorization} header, or null if absent
    */
   public static BasicLogin of(@Nullable String header) {
     if (header == null || !header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
@@ -30,7 +30,7 @@ public record BasicLogin(String name, Optional<String> secret) {
       byte[] decoded = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
       pair = new String(decoded, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      return new BasicLogin("?", Optional.empty()); // not Base64: a try, by whoever it is
+      return new BasicLogin("?", Optional.empty()); // invalid Base64 counts as an attempt by an unknown user
     }
     int colon = pair.indexOf(':');
     return colon < 0
@@ -38,18 +38,24 @@ public record BasicLogin(String name, Optional<String> secret) {
         : new BasicLogin(pair.substring(0, colon), Optional.of(pair.substring(colon + 1)));
   }
 
-  /** What a request says that is from this user. */
+  /**
+   * Builds the {@code Authorization} header for a user.
+   */
   public static String header(String name, Secret secret) {
     byte[] pair = (name + ":" + secret.reveal()).getBytes(StandardCharsets.UTF_8);
     return BASIC + Base64.getEncoder().encodeToString(pair);
   }
 
-  /** The user of that name, if the secret is right. */
+  /**
+   * Returns the named user if the secret is correct.
+   */
   public Optional<Principal> user(Authority authority) {
     return secret.flatMap(given -> authority.principal(name).filter(known -> known.knows(given)));
   }
 
-  /** Without the secret. */
+  /**
+   * Omits the secret.
+   */
   @Override
   public String toString() {
     return "BasicLogin[" + name + "]";

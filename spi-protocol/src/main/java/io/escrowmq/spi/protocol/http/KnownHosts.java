@@ -9,9 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Names by which this server is called. A name of somebody else's may lead here too: its owner lets
- * it point to this address once a browser has his page, and the browser takes the server for his.
- * An address is nobody's name, so any is fine.
+ * The host names that this server accepts as its own, as a defense against DNS rebinding: an attacker can point a domain at this server after a browser has loaded the attacker's page, and the browser then treats the server as the same origin. IP addresses cannot be rebound, so all are accepted.
  */
 public final class KnownHosts {
 
@@ -25,12 +23,11 @@ public final class KnownHosts {
   private final Supplier<Set<String>> machine;
 
   /**
-   * Those of a server.
-   *
-   * @param own names and addresses in its settings
-   * @param listed what an operator allows beside them; {@code *.name} is every name below it
-   * @param onNetwork whether others than this machine reach it: they have private names for it
-   * @param machine the machine's own names; asked where nothing else fits
+   * Creates the set of names for a server.
+   * @param own the names and addresses in the server's settings
+   * @param listed further names allowed by the operator; {@code *.name} matches all subdomains
+   * @param onNetwork whether other machines can reach the server, possibly under private names
+   * @param machine the machine's own names; consulted only if nothing else matches
    */
   public KnownHosts(
       Stream<String> own, List<String> listed, boolean onNetwork, Supplier<Set<String>> machine) {
@@ -41,12 +38,11 @@ public final class KnownHosts {
   }
 
   /**
-   * Those of a server by its settings.
-   *
-   * @param advertised name or address that clients are told
-   * @param bound addresses that it listens on
-   * @param listed what an operator allows beside them
-   * @param machine the machine's own names; asked where nothing else fits
+   * Creates the set of names from a server's settings.
+   * @param advertised the name or address advertised to clients
+   * @param bound the addresses on which the server listens
+   * @param listed further names allowed by the operator
+   * @param machine the machine's own names; consulted only if nothing else matches
    */
   public static KnownHosts of(
       String advertised, List<String> bound, List<String> listed, Supplier<Set<String>> machine) {
@@ -58,9 +54,8 @@ public final class KnownHosts {
   }
 
   /**
-   * Whether the server is called so.
-   *
-   * @param host as in the header, with or without a port
+   * Whether the host is a name of this server.
+   * @param host the header value, with or without a port
    */
   public boolean has(String host) {
     String name = nameOf(host);
@@ -72,12 +67,16 @@ public final class KnownHosts {
         || machine.get().stream().map(KnownHosts::plain).anyMatch(name::equals);
   }
 
-  /** Names that nobody owns on the internet, as machines, containers and pods have them. */
+  /**
+   * Whether the name cannot be registered on the internet, like the names of machines, containers and pods.
+   */
   private static boolean isPrivate(String name) {
     return PRIVATE.contains(name.substring(name.lastIndexOf('.') + 1)) || name.indexOf('.') < 0;
   }
 
-  /** Whether an operator allows the name. */
+  /**
+   * Whether the operator has explicitly allowed the name.
+   */
   public boolean isListed(String host) {
     String name = nameOf(host);
     return listed.stream()
@@ -87,9 +86,11 @@ public final class KnownHosts {
                 || (one.startsWith(ANY + ".") && name.endsWith(one.substring(1))));
   }
 
-  /** The name in {@code name:port}, in lower case and without the dot that may end it. */
+  /**
+   * Returns the name in {@code name:port}, in lower case and without a trailing dot.
+   */
   public static String nameOf(String host) {
-    // An address of IPv6 has colons of its own, and brackets where a port follows.
+    // An IPv6 address contains colons, and is enclosed in brackets if a port follows.
     int port = host.lastIndexOf(':');
     boolean hasPort = port >= 0 && (host.indexOf(':') == port || host.charAt(port - 1) == ']');
     return plain(hasPort ? host.substring(0, port) : host);

@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How soon somebody may try again whose log-ins were refused: after some tries in a row only once
- * in a time that doubles up to some seconds. It counts for a user's name from an address, so nobody
- * keeps the same user out elsewhere, nor others at the same address. The pairs that are remembered
- * are bounded; those without a try for longest go first. Thread-safe.
+ * Throttles failed logins. After several consecutive failures, each further attempt must wait for a backoff that doubles up to a few seconds. Failures are counted per user name and address, so an attacker can lock out neither the same user at another address nor other users at the same address. The number of tracked pairs is bounded; the pair with the oldest failure is evicted first. Thread-safe.
  */
 public final class LoginPace {
 
@@ -36,7 +33,9 @@ public final class LoginPace {
         }
       };
 
-  /** A user's name from an address; one host has a whole network of IPv6 addresses. */
+  /**
+   * A user name and a source address. For IPv6 only the network is used, because one host can have a whole network of addresses.
+   */
   private record Who(String network, String user) {
     static Who of(InetAddress from, String user) {
       byte[] address = from.getAddress();
@@ -47,7 +46,9 @@ public final class LoginPace {
     }
   }
 
-  /** Tries in a row, and when the last one was. */
+  /**
+   * The number of consecutive failures and the time of the last one.
+   */
   private record Refused(int tries, long atNanos) {
     long pauseNanos() {
       int doubled = Math.min(tries - FREE_TRIES, Integer.SIZE - 2);
@@ -61,7 +62,9 @@ public final class LoginPace {
     this.time = time;
   }
 
-  /** How long the next try has to wait; zero if it need not. */
+  /**
+   * Returns how long the next attempt must wait, or zero.
+   */
   public synchronized Duration pause(InetAddress from, String user) {
     Refused last = refused.get(Who.of(from, user));
     return last == null
@@ -77,7 +80,9 @@ public final class LoginPace {
     refused.put(who, new Refused(before + 1, now));
   }
 
-  /** A try succeeded: what was before does not count. */
+  /**
+   * Records a successful login, which clears the earlier failures.
+   */
   public synchronized void accepted(InetAddress from, String user) {
     refused.remove(Who.of(from, user));
   }

@@ -7,35 +7,41 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what a page of somebody else's makes a browser ask. A browser says where a request comes
- * from ({@code Sec-Fetch-Site}, {@code Origin}), which no page can change; programs say nothing of
- * it and are not concerned. Where nobody logs in, the server has to be called by a name of its own
- * too, see {@link KnownHosts}.
- *
- * @param hosts how the server is called
- * @param asksUsers whether somebody has to log in
+ * Detects cross-site requests from browsers. A browser reports a request's origin in headers that a page cannot change ({@code Sec-Fetch-Site}, {@code Origin}); other clients omit these headers and are not affected. If authentication is disabled, the request must also use one of the server's own host names; see {@link KnownHosts}.
+ * @param hosts the server's host names
+ * @param asksUsers whether authentication is required
  */
 public record PageRules(KnownHosts hosts, boolean asksUsers) {
 
   private static final Set<String> HARMLESS = Set.of("GET", "HEAD");
   private static final Set<String> OWN = Set.of("same-origin", "none");
 
-  /** Why a request is not answered; its status is 403. */
+  /**
+   * The reason for rejecting a request with status 403.
+   */
   public record Refusal(String code, String detail, String hint) {}
 
   public interface Asked {
 
-    /** Its method, for example {@code GET}. */
+    /**
+     * Returns the HTTP method, for example {@code GET}.
+     */
     String method();
 
-    /** The server's name, with or without a port, as the client calls it; empty if it does not. */
+    /**
+     * Returns the host that the client addressed, with or without a port; empty if the client sent none.
+     */
     String host();
 
-    /** A header, if it is there. */
+    /**
+     * Returns a header, or null if absent.
+     */
     @Nullable String header(String name);
   }
 
-  /** Why the server's name is not one of its own. */
+  /**
+   * Returns a rejection if authentication is disabled and the request's host is not one of the server's names.
+   */
   public Optional<Refusal> ofHost(Asked request) {
     String host = request.host();
     if (asksUsers || host.isEmpty() || hosts.has(host)) {
@@ -47,18 +53,22 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
             "HOST_NOT_ALLOWED",
             "This server does not know itself as "
                 + name
-                + ", and asks nobody who he is: the page of a stranger could be asking",
+                + ", and requires no authentication, so the request could come from another" + " site's page",
             "If the name is yours, allow it with escrowmq.security.allowed-hosts="
                 + name
                 + ", or let users log in: docs/operating/security.md."));
   }
 
-  /** Why the page may not ask, if there is one. */
+  /**
+   * Returns a rejection if the request comes from a page of another site.
+   */
   public Optional<Refusal> ofPage(Asked request) {
     return isForeign(request) ? Optional.of(foreign(request)) : Optional.empty();
   }
 
-  /** A link to a page or a file may be anywhere: it shows the answer to the user alone. */
+  /**
+   * Navigation by a link is allowed from any site, because only the user sees the response.
+   */
   private boolean isForeign(Asked request) {
     boolean link =
         HARMLESS.contains(request.method()) && "navigate".equals(request.header("Sec-Fetch-Mode"));
@@ -72,14 +82,15 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
   }
 
   /**
-   * Whether the page could say something in a header of its own: a browser lets pages do so with
-   * their own server only, whatever a proxy calls that.
+   * Whether the request has a custom header. Browsers let a page set one only for its own server, whatever name a proxy gives that server.
    */
   private static boolean isConfirmed(Asked request) {
     return request.header("X-Requested-With") != null;
   }
 
-  /** Proxies often leave the port out. */
+  /**
+   * Compares an origin with the host, ignoring the port if the host has none, because proxies often omit it.
+   */
   private static boolean isSame(String origin, String host) {
     String name = KnownHosts.nameOf(host);
     boolean hasPort = host.matches(".*:\\d+");
@@ -92,7 +103,9 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
     return authority.replaceFirst("^.*?(?::(\\d+))?$", "$1");
   }
 
-  /** Name and port in an origin; empty if it is none. */
+  /**
+   * Returns the host and port of an origin, or an empty string if the origin is invalid.
+   */
   private static String authority(String origin) {
     try {
       URI uri = URI.create(origin);
@@ -108,10 +121,9 @@ public record PageRules(KnownHosts hosts, boolean asksUsers) {
     String name = origin == null ? "" : KnownHosts.nameOf(authority(origin));
     return new Refusal(
         "FOREIGN_PAGE",
-        "A page %s made this browser ask; nothing was done"
+        "A page %s sent this request through the browser; nothing was done"
             .formatted(name.isEmpty() ? "of another site" : "from " + name),
-        ("Use the console or a program. Pages of a site that you trust may ask if it is"
-                + " listed: escrowmq.security.allowed-hosts=%s.")
+        ("Use the console or a program. To allow requests from the pages of a trusted site," + " list it: escrowmq.security.allowed-hosts=%s.")
             .formatted(name.isEmpty() ? "NAME" : name));
   }
 }

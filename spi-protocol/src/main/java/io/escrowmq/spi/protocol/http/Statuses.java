@@ -2,12 +2,16 @@ package io.escrowmq.spi.protocol.http;
 
 import io.escrowmq.spi.protocol.ErrorCode;
 
-/** The status of HTTP for a refusal of the broker. Stateless. */
+/**
+ * Maps the broker's error codes to HTTP status codes. Stateless.
+ */
 public final class Statuses {
 
   private Statuses() {}
 
-  /** For programs that know HTTP only; the code itself says more. */
+  /**
+   * Returns the status for clients that understand only HTTP. The error code is more specific.
+   */
   public static int of(ErrorCode code) {
     return switch (code) {
       case TOPIC_NOT_FOUND,

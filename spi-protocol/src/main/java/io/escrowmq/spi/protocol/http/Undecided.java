@@ -3,15 +3,16 @@ package io.escrowmq.spi.protocol.http;
 import io.escrowmq.spi.protocol.JointServices.Ended;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Verdict;
 
-/** Why a transaction stays as it is, whatever a client has decided now. The status is 409. */
+/**
+ * The reason why a client's decision did not change a transaction. The HTTP status is 409.
+ */
 public record Undecided(String code, String detail, String hint) {
 
   private static final String CONFLICT = "TRANSACTION_CONFLICT";
 
   /**
-   * Why it does, for one of several messages.
-   *
-   * @param ended anything but a decision
+   * Returns the reason for a multi-message transaction.
+   * @param ended any result except a successful decision
    */
   public static Undecided of(String id, Ended ended) {
     return switch (ended) {
@@ -35,11 +36,13 @@ public record Undecided(String code, String detail, String hint) {
               "Transaction " + id + " lacks the messages " + it.missing() + "; nothing was changed",
               "Add them and commit again, or roll back.");
       case Ended.Decided _, Ended.StillOpen _ ->
-          throw new IllegalStateException("a decision that was taken, or left it open: " + ended);
+          throw new IllegalStateException("the result is not a conflict: " + ended);
     };
   }
 
-  /** The same for a producer who looks by himself what is open. */
+  /**
+   * Returns the reason for a producer that polls for its open transactions.
+   */
   public static Undecided of(String handle, Verdict.Conflict conflict) {
     return new Undecided(
         "TRANSACTION_DECIDED",

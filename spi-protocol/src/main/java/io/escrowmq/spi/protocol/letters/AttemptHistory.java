@@ -6,34 +6,41 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * When a group failed at a message: a property of the copies that the server makes for its next
- * attempts, {@code attempt:time} separated by blanks, the time in milliseconds since the epoch.
- * Copies that others made have none or gaps.
+ * The times at which a group failed to process a message. Stored as a property of the copies that the server makes for retries: {@code attempt:time} entries separated by spaces, with the time in milliseconds since the epoch. Copies made by clients have no history or an incomplete one.
  */
 public final class AttemptHistory {
 
   public static final String PROPERTY = "EMQ_FAILED_ATTEMPTS";
 
-  /** Older attempts are dropped, so that the property stays short. */
+  /**
+   * Older attempts are dropped to keep the property short.
+   */
   static final int MOST = 20;
 
-  /** Also if each character takes three bytes, there is room for what else is added. */
+  /**
+   * Leaves room for other added properties, even if every character takes three bytes.
+   */
   private static final int MOST_CHARACTERS = MessageFormat.MAX_PROPERTIES_BYTES / 4;
 
   private AttemptHistory() {}
 
   /**
-   * @param number 1 for the first
-   * @param atMs when the message was given back, milliseconds since the epoch
+   * A failed attempt.
+   * @param number starts at 1
+   * @param atMs when the message was sent back, in milliseconds since the epoch
    */
   public record Attempt(int number, long atMs) {}
 
-  /** A message must never be lost because its copy says too much about it. */
+  /**
+   * Whether metadata can be added without the risk of exceeding the size limit, which would lose the message.
+   */
   static boolean hasRoom(String propertiesText) {
     return propertiesText.length() <= MOST_CHARACTERS;
   }
 
-  /** The properties with one more failed attempt, if they have room for it. */
+  /**
+   * Returns the properties with one more failed attempt, or unchanged if there is no room.
+   */
   public static String add(String propertiesText, Attempt failed) {
     if (!hasRoom(propertiesText)) {
       return propertiesText;
@@ -47,7 +54,9 @@ public final class AttemptHistory {
     return MessageProperties.set(propertiesText, PROPERTY, text.toString());
   }
 
-  /** What the properties say, oldest first; nothing of what cannot be read. */
+  /**
+   * Parses the history, oldest attempt first. Malformed entries are skipped.
+   */
   public static List<Attempt> of(String propertiesText) {
     List<Attempt> attempts = new ArrayList<>();
     String text = MessageProperties.find(propertiesText, PROPERTY).orElse("");
@@ -60,7 +69,7 @@ public final class AttemptHistory {
                   Integer.parseInt(word, 0, colon, 10),
                   Long.parseLong(word, colon + 1, word.length(), 10)));
         } catch (NumberFormatException _) {
-          // Whoever sent the message may have written anything there.
+          // The sender may have put arbitrary text into the property.
         }
       }
     }

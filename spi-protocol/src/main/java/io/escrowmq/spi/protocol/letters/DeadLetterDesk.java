@@ -6,79 +6,79 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
 
-/** Sends dead letters again, and remembers it. Blocking, thread-safe. */
+/**
+ * Resends dead letters and records the resends. Blocking and thread-safe.
+ */
 public interface DeadLetterDesk {
 
-  /** Most letters in one request. */
+  /**
+   * The maximum number of dead letters per request.
+   */
   int MOST_LETTERS = 1_000;
 
   /**
-   * Which of these letters were sent again, by offset: the last time of each.
-   *
+   * Returns the latest resend of each of these dead letters that was resent, by offset.
    * @param letters a queue of a dead-letter topic
    */
   Map<Long, Resend> resends(QueueId letters, List<Long> offsets);
 
   /**
-   * Letters from an offset on that wait for somebody: they were neither sent again, nor has their
-   * message come to the topic once more and been consumed by the group since.
-   *
+   * Counts the unresolved dead letters from an offset on. A dead letter is resolved if it was resent, or if its message reached the topic again and the group has since consumed it.
    * @param letters a queue of a dead-letter topic
-   * @param endOffset of the first letter that does not count
+   * @param endOffset the end of the range, exclusive
    */
   default Open open(QueueId letters, long fromOffset, long endOffset) {
     return new Open(Math.max(0, endOffset - fromOffset), fromOffset);
   }
 
   /**
-   * Letters that wait for somebody.
-   *
-   * @param firstOffset of the oldest one, where there is any
+   * The unresolved dead letters of a queue.
+   * @param firstOffset the offset of the oldest one, if there is any
    */
   record Open(long count, long firstOffset) {}
 
-  /** Where letters of the group would go now. */
+  /**
+   * Returns the current destination for resent dead letters of the group.
+   */
   Target target(String consumerGroup);
 
   /**
-   * Sends letters again, with all attempts before them. That a letter was sent is written with the
-   * message, so that neither exists without the other.
-   *
-   * @throws BrokerException with {@link ErrorCode#GROUP_NOT_FOUND}; with {@link
-   *     ErrorCode#ILLEGAL_OPERATION} if a letter does not say which topic it is from and cannot go
-   *     to its group
+   * Resends dead letters with a fresh set of attempts. The resend record is written atomically with the message.
+   * @throws BrokerException with {@link ErrorCode#GROUP_NOT_FOUND}, or with {@link ErrorCode#ILLEGAL_OPERATION} if a dead letter does not name its origin topic and cannot be sent to its group
    */
   Outcome resend(Order order);
 
   /**
-   * Notes that the group has consumed a letter by other means, as if it had been sent again.
-   * Nothing happens where letters are not remembered.
-   *
-   * @param operator who had it do so
+   * Records that the group has consumed a dead letter by other means, as if it had been resent. Does nothing if resends are not recorded.
+   * @param operator the operator responsible
    */
   default void consumed(String consumerGroup, Letter letter, String operator) {}
 
-  /** Who gets a letter that is sent again. */
+  /**
+   * The recipients of a resent dead letter.
+   */
   enum Target {
-    /** Only the group that gave it up: it is another attempt. */
+    /**
+     * Only the group in which the message failed, as a retry.
+     */
     GROUP,
     /**
-     * Every group of the topic that the message was first sent to. So it is where members do not
-     * read the group's retry topic, such as those that pop.
+     * Every group that subscribes to the message's original topic. Used when the members do not read the group's retry topic, for example because they pop.
      */
     TOPIC
   }
 
-  /** A letter's place in its dead-letter topic. */
+  /**
+   * The position of a dead letter in its dead-letter topic.
+   */
   record Letter(int queue, long offset) {}
 
   /**
-   * What is wanted.
-   *
+   * A resend request.
    * @param letters at most {@link #MOST_LETTERS}
-   * @param again true to send those, too, that were sent before; else they are left out
-   * @param operator who wants it
-   * @param reason why; may be empty
+   * @param again whether to include dead letters that were already resent; otherwise they are skipped
+   * @param operator the requesting operator
+   * @param reason the operator's reason; may be empty
    */
   record Order(
       String consumerGroup, List<Letter> letters, boolean again, String operator, String reason) {
@@ -89,17 +89,15 @@ public interface DeadLetterDesk {
   }
 
   /**
-   * What came of it.
-   *
-   * @param sent how many were sent
-   * @param before how many were left out because they had been sent before
-   * @param gone how many are there no more
+   * The result of a resend.
+   * @param sent the number of dead letters resent
+   * @param before the number skipped because they had already been resent
+   * @param gone the number that no longer exist
    */
   record Outcome(Target target, int sent, int before, int gone) {}
 
   /**
-   * A letter that was sent again.
-   *
+   * The record of a resend.
    * @param atMs milliseconds since the epoch
    */
   record Resend(long atMs, Target target, String operator, String reason) {}

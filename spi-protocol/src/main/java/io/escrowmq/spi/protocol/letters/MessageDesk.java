@@ -6,68 +6,82 @@ import io.escrowmq.spi.storage.Message;
 import java.util.List;
 import java.util.Optional;
 
-/** Where single messages are, as operators ask. Blocking, thread-safe. */
+/**
+ * Message tracing for operators. Blocking and thread-safe.
+ */
 public interface MessageDesk {
 
   /**
-   * What the consumer groups of its topic did with a visible message, in name order.
-   *
-   * @param message as the store gave it, with its address
+   * Returns the history of a visible message in each consumer group of its topic, in name order.
+   * @param message the message as read from the store, including its position
    */
   List<Course> courses(Message message);
 
   /**
-   * Messages that are held until their time, soonest first.
-   *
-   * @param topic absent for all but retry topics, whose messages are on their way to another
-   *     attempt
-   * @param cursor what the previous page gave
-   * @param limit most messages wanted, at least 1
-   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} for a cursor of somebody
-   *     else's making
+   * Lists the messages that are held until their delivery time, earliest first.
+   * @param topic if absent, all topics except retry topics, whose messages are waiting for a retry
+   * @param cursor the cursor of the previous page
+   * @param limit the maximum number of messages, at least 1
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} for a cursor that this method did not return
    */
   DelayedPage delayed(Optional<String> topic, Optional<String> cursor, int limit);
 
-  /** Messages that groups gave up. */
+  /**
+   * Dead letter administration.
+   */
   DeadLetterDesk deadLetters();
 
-  /** Where a message stands in a group. */
+  /**
+   * The state of a message in a group.
+   */
   enum State {
-    /** The group is done with it. */
+    /**
+     * The group has finished with the message.
+     */
     CONSUMED,
-    /** The group has not got that far. */
+    /**
+     * The group has not reached the message yet.
+     */
     WAITING,
-    /** It failed, and the group has it or gets it again. */
+    /**
+     * The message failed, and is being retried or is waiting for a retry.
+     */
     RETRYING,
-    /** It is among the group's dead letters. */
+    /**
+     * The message is a dead letter of the group.
+     */
     DEAD,
-    /** The members that are online do not want it. */
+    /**
+     * The subscriptions of the online members do not match the message.
+     */
     NOT_SUBSCRIBED
   }
 
-  /** What happens to a message in a group. */
+  /**
+   * An event in the history of a message in a group.
+   */
   enum Event {
     GIVEN_BACK,
-    /** Its next attempt became possible, or will. */
+    /**
+     * The next attempt became due, or will become due.
+     */
     DUE,
     DEAD,
     RESENT
   }
 
   /**
-   * Something that happened, or will.
-   *
+   * A past or scheduled event.
    * @param atMs milliseconds since the epoch
-   * @param attempt how often the group had failed at it by then
-   * @param detail for people; may be empty
+   * @param attempt the number of failed attempts up to that time
+   * @param detail a human-readable detail; may be empty
    */
   record Step(Event event, long atMs, int attempt, String detail) {}
 
   /**
-   * A message's way through a group.
-   *
-   * @param attempts how often the group failed at it, since it was last sent again
-   * @param steps what is known of it, oldest first
+   * The history of a message in a group.
+   * @param attempts the number of failed attempts since the message was last resent
+   * @param steps the known events, oldest first
    */
   record Course(String consumerGroup, State state, int attempts, List<Step> steps) {
 
@@ -77,13 +91,11 @@ public interface MessageDesk {
   }
 
   /**
-   * A message that waits for its time.
-   *
-   * @param origins topics that it was in before its group failed at it, as {@link
-   *     io.escrowmq.spi.protocol.messages.MessageOrigin#all} gives them
-   * @param uniqueKey empty if it has none
-   * @param heldAtMs when it came, milliseconds since the epoch
-   * @param dueAtMs when it becomes visible, milliseconds since the epoch
+   * A message that is waiting for its delivery time.
+   * @param origins the topics of the message before it failed, as returned by {@link io.escrowmq.spi.protocol.messages.MessageOrigin#all}
+   * @param uniqueKey empty if the message has none
+   * @param heldAtMs when the message arrived, in milliseconds since the epoch
+   * @param dueAtMs when the message becomes visible, in milliseconds since the epoch
    */
   record DelayedMessage(
       String topic,
@@ -98,7 +110,9 @@ public interface MessageDesk {
       keys = List.copyOf(keys);
     }
 
-    /** One that no group failed at. */
+    /**
+     * Creates a delayed message that is not a retry.
+     */
     public DelayedMessage(
         String topic, String uniqueKey, List<String> keys, long heldAtMs, long dueAtMs) {
       this(topic, List.of(), uniqueKey, keys, heldAtMs, dueAtMs);
@@ -106,11 +120,10 @@ public interface MessageDesk {
   }
 
   /**
-   * A part of the delayed messages.
-   *
-   * @param total how many there are in all
-   * @param scanned how many were looked at for this page
-   * @param cursor for the next page; absent at the end
+   * A page of delayed messages.
+   * @param total the total number of delayed messages
+   * @param scanned the number of messages scanned for this page
+   * @param cursor the cursor for the next page; absent at the end
    */
   record DelayedPage(
       long total, long scanned, List<DelayedMessage> messages, Optional<String> cursor) {

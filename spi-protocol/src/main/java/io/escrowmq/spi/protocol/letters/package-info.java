@@ -1,7 +1,5 @@
 /**
- * Single messages as operators follow them: what each group did with one, which wait for their
- * time, which died, and sending those again. Start at {@link
- * io.escrowmq.spi.protocol.letters.MessageDesk}.
+ * Message tracing for operators: the history of a message in each group, delayed messages, dead letters and resends. Start at {@link io.escrowmq.spi.protocol.letters.MessageDesk}.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.letters;

@@ -10,18 +10,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The sender's name for a message, in the property {@link PropertyNames#IDEMPOTENCY_KEY}: for
- * clients whose requests have no other place for it. Stateless.
+ * Handles an idempotency key in the property {@link PropertyNames#IDEMPOTENCY_KEY}, for clients whose requests have no field for the key. Stateless.
  */
 public final class IdempotencyKey {
 
   private IdempotencyKey() {}
 
   /**
-   * Stores the message once, if it has the property. It is stored without it, so that a consumer
-   * that passes the message on does not send the key again.
-   *
-   * @return empty if it has no such property; then nothing was done
+   * Stores the message once per key if it has the property. The property is removed before storing, so that a consumer that forwards the message does not reuse the key.
+   * @return empty if the message has no such property; nothing was stored then
    */
   public static Optional<CompletionStage<SendReceipt>> sendOnce(
       SendServices sending, SendRequest request) {

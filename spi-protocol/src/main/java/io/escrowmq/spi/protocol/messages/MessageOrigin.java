@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a message was before its group failed at it. Retry and dead-letter topics hold messages of
- * other topics, and each says which; what a message of any other topic says means nothing.
- * Stateless.
+ * Determines the origin topics of failed messages. Retry and dead-letter topics contain messages of other topics, and each message names its origin. In any other topic, the origin properties are ignored. Stateless.
  */
 public final class MessageOrigin {
 
-  /** The property with all topics that a stream may have made a message of, between blanks. */
+  /**
+   * The property that lists, separated by spaces, all input topics from which a stream may have derived a message.
+   */
   public static final String MADE_OF = "EMQ_STREAM_INPUTS";
 
   private static final String RETRY = "%RETRY%";
@@ -21,34 +21,46 @@ public final class MessageOrigin {
 
   private MessageOrigin() {}
 
-  /** Whether a topic holds messages on their way to another attempt. */
+  /**
+   * Whether the topic is a retry topic.
+   */
   public static boolean isRetry(String topic) {
     return topic.startsWith(RETRY);
   }
 
-  /** Whether a topic holds messages that a group failed at. */
+  /**
+   * Whether the topic is a retry or dead-letter topic.
+   */
   public static boolean holdsFailed(String topic) {
     return isRetry(topic) || topic.startsWith(DEAD_LETTERS);
   }
 
-  /** The topic of the messages that a group failed at and gets again. */
+  /**
+   * Returns the name of a group's retry topic.
+   */
   public static String retriesOf(String consumerGroup) {
     return RETRY + consumerGroup;
   }
 
-  /** The topic of the messages that a group gave up. */
+  /**
+   * Returns the name of a group's dead-letter topic.
+   */
   public static String deadLettersOf(String consumerGroup) {
     return DEAD_LETTERS + consumerGroup;
   }
 
-  /** The group that gave up the messages of a topic; empty if it holds no such messages. */
+  /**
+   * Returns the group of a dead-letter topic, or empty for any other topic.
+   */
   public static Optional<String> groupOfLetters(String topic) {
     return topic.startsWith(DEAD_LETTERS)
         ? Optional.of(topic.substring(DEAD_LETTERS.length()))
         : Optional.empty();
   }
 
-  /** The topic that the message was first sent to, if it is in another one now and says so. */
+  /**
+   * Returns the topic to which a failed message was first sent, if the message names one.
+   */
   public static Optional<String> of(Message message) {
     List<String> all = all(message);
     return all.stream()
@@ -57,16 +69,16 @@ public final class MessageOrigin {
         .or(() -> all.stream().findFirst());
   }
 
-  /** Every topic that the message comes from, as the other method says. */
+  /**
+   * Returns all origin topics of a message; see {@link #all(String, String)}.
+   */
   public static List<String> all(Message message) {
     return all(message.topic(), message.propertiesText());
   }
 
   /**
-   * Every topic that a message says it comes from, first the one that its group read it from. There
-   * are more where that held the dead letters of another group, or a stream has made it.
-   *
-   * @param topic that the message is in
+   * Returns all origin topics that a message names, starting with the topic from which its group read it. There are more if that topic held another group's dead letters, or if a stream produced the message.
+   * @param topic the topic that contains the message
    */
   public static List<String> all(String topic, String propertiesText) {
     return holdsFailed(topic)

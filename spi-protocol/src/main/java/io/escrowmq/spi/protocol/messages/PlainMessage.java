@@ -13,15 +13,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A message in the words of any protocol. What one protocol sends so, consumers of every other one
- * receive as if it came from theirs. Immutable, if nobody touches the body.
- *
- * @param body remaining bytes
- * @param tag for filters; empty for none
- * @param keys by which people find it
- * @param orderingKey messages with the same one are delivered in order; empty for no order
- * @param deliverAtMs earliest delivery, milliseconds since the epoch; 0 for at once
- * @param properties the application's own
+ * A protocol-independent message. Consumers of every protocol receive such a message as if it had been sent through their own protocol. Immutable, provided that the body is not modified.
+ * @param body the remaining bytes are the body
+ * @param tag the tag for filters; empty for none
+ * @param keys the keys by which operators look up the message
+ * @param orderingKey messages with the same key are delivered in order; empty for no ordering
+ * @param deliverAtMs the earliest delivery time, in milliseconds since the epoch; 0 for immediate delivery
+ * @param properties the user properties
  */
 public record PlainMessage(
     String topic,
@@ -33,9 +31,8 @@ public record PlainMessage(
     Map<String, String> properties) {
 
   /**
-   * A message without anything else.
-   *
-   * @throws BrokerException if a property has a name that means something to the server
+   * Validates the property names.
+   * @throws BrokerException if a property has a reserved name
    */
   public PlainMessage {
     keys = List.copyOf(keys);
@@ -46,17 +43,21 @@ public record PlainMessage(
         .ifPresent(name -> {
           throw new BrokerException(
               ErrorCode.INVALID_PARAMETER,
-              "a property cannot be called " + name + ", which means something to the server",
+              "a property cannot be called " + name + ", which is reserved by the server",
               "Choose another name.");
         });
   }
 
-  /** A topic and a body. */
+  /**
+   * Creates a message with only a topic and a body.
+   */
   public static PlainMessage of(String topic, byte[] body) {
     return new PlainMessage(topic, ByteBuffer.wrap(body), "", List.of(), "", 0, Map.of());
   }
 
-  /** A stored message, with a copy of its body. */
+  /**
+   * Converts a stored message, copying the body.
+   */
   public static PlainMessage of(Message stored) {
     Map<String, String> own = new LinkedHashMap<>(MessageProperties.parse(stored.propertiesText()));
     own.keySet().removeIf(PropertyNames::isReserved);
@@ -80,12 +81,16 @@ public record PlainMessage(
     return new PlainMessage(topic, body, tag, changed, orderingKey, deliverAtMs, properties);
   }
 
-  /** The same in order with all that have this key. */
+  /**
+   * Returns a copy with this ordering key.
+   */
   public PlainMessage withOrderingKey(String changed) {
     return new PlainMessage(topic, body, tag, keys, changed, deliverAtMs, properties);
   }
 
-  /** The same for later. */
+  /**
+   * Returns a copy with this delivery time.
+   */
   public PlainMessage withDeliverAtMs(long changed) {
     return new PlainMessage(topic, body, tag, keys, orderingKey, changed, properties);
   }
@@ -95,12 +100,11 @@ public record PlainMessage(
   }
 
   /**
-   * What the broker is asked to store.
-   *
-   * @throws BrokerException if something but the body has control characters
-   * @param producerGroup of the sender
-   * @param clientId of the sender, or empty
-   * @param nowMs when it was sent, milliseconds since the epoch
+   * Builds the request that stores this message.
+   * @throws BrokerException if anything except the body contains control characters
+   * @param producerGroup the sender's producer group
+   * @param clientId the sender's client id, or empty
+   * @param nowMs the send time, in milliseconds since the epoch
    */
   public SendRequest request(
       String producerGroup, String clientId, InetSocketAddress from, long nowMs) {
@@ -108,8 +112,7 @@ public record PlainMessage(
   }
 
   /**
-   * What the broker is asked to hold until the producer group decides with {@link
-   * io.escrowmq.spi.protocol.TransactionServices#end}; parameters as for {@link #request}.
+   * Builds the request that holds this message as a half message until the producer group decides with {@link io.escrowmq.spi.protocol.TransactionServices#end}. The parameters are those of {@link #request}.
    */
   public SendRequest halfRequest(
       String producerGroup, String clientId, InetSocketAddress from, long nowMs) {

@@ -5,18 +5,23 @@ import io.escrowmq.spi.protocol.letters.DeathReason;
 import java.util.Set;
 
 /**
- * Names of message properties that are not the application's (source: Apache RocketMQ 5.x, {@code
- * MessageConst}; those that begin with EMQ are this server's own). Stateless.
+ * The reserved names of message properties (source: Apache RocketMQ 5.x, {@code MessageConst}; names that begin with EMQ are specific to this server). Stateless.
  */
 public final class PropertyNames {
 
-  /** Messages with one value are delivered in order. */
+  /**
+   * Messages with the same value are delivered in order.
+   */
   public static final String ORDERING_KEY = "__SHARDINGKEY";
 
-  /** Messages with one value are one message, see {@link IdempotencyKey}. It is not stored. */
+  /**
+   * Messages with the same value are stored only once; see {@link IdempotencyKey}. The property itself is not stored.
+   */
   public static final String IDEMPOTENCY_KEY = "EMQ_IDEMPOTENCY_KEY";
 
-  /** What a device said of its message and other protocols have no field for. */
+  /**
+   * Metadata of a device message for which other protocols have no field.
+   */
   public static final String DEVICE = "EMQ_DEVICE";
 
   private static final Set<String> RESERVED =
@@ -38,7 +43,9 @@ public final class PropertyNames {
 
   private PropertyNames() {}
 
-  /** Whether the name means something to the server or to official clients. */
+  /**
+   * Whether the server or official clients reserve the name.
+   */
   public static boolean isReserved(String name) {
     return RESERVED.contains(name)
         || name.equals(IDEMPOTENCY_KEY)

@@ -21,9 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of a topic pushed to one consumer of a group, on arrival, as far as the consumer has
- * room: it says how many more it can take, and a slow one costs its own credits and no memory. A
- * subscription that waits holds no thread. Thread-safe.
+ * Pushes the messages of a topic to one consumer of a group as they arrive, with credit-based flow control. The consumer grants credits, so a slow consumer causes no buffering. A waiting subscription occupies no thread. Thread-safe.
  */
 public final class PushSubscription implements AutoCloseable {
 
@@ -41,12 +39,11 @@ public final class PushSubscription implements AutoCloseable {
   private boolean closed;
 
   /**
-   * What a consumer wants.
-   *
-   * @param filter empty for everything
-   * @param ordered messages of a queue only when all before them are acknowledged or given back
-   * @param fromEnd a new group begins with what comes from now on, else with the oldest message
-   * @param lease for how long the consumer has each message
+   * The options of a subscription.
+   * @param filter empty for all messages
+   * @param ordered whether a queue's messages are delivered only after all earlier ones are acknowledged or returned
+   * @param fromEnd whether a new group starts with new messages instead of the oldest message
+   * @param lease the lease duration of each message
    */
   public record Wish(
       String consumerGroup,
@@ -56,27 +53,34 @@ public final class PushSubscription implements AutoCloseable {
       boolean fromEnd,
       Duration lease) {
 
-    /** Everything, from the oldest message on, a minute for each. */
+    /**
+     * Returns the default options: all messages, starting at the oldest, with a lease of one minute.
+     */
     public static Wish of(String consumerGroup, String topic) {
       return new Wish(consumerGroup, topic, Optional.empty(), false, false, Duration.ofMinutes(1));
     }
   }
 
-  /** The consumer's side. Called on a virtual thread, once at a time. */
+  /**
+   * The consumer's callbacks. Called on a virtual thread, one call at a time.
+   */
   public interface Listener {
 
-    /** A message, which costs one credit. */
+    /**
+     * Delivers a message, which uses one credit.
+     */
     void deliver(PushedMessage message);
 
-    /** There will be no more messages. Not called for what passes, nor after a close. */
+    /**
+     * Reports that the subscription has ended with an error. Not called for transient errors or after a close.
+     */
     void failed(BrokerException reason);
   }
 
   /**
-   * A subscription without credits: it begins with the first {@link #request}.
-   *
-   * @param popping of the caller, see {@link io.escrowmq.spi.protocol.BrokerServices#as}
-   * @param blocking starts a virtual thread for each task
+   * Creates a subscription without credits, which starts with the first {@link #request}.
+   * @param popping the caller's services; see {@link io.escrowmq.spi.protocol.BrokerServices#as}
+   * @param blocking an executor that starts a virtual thread for each task
    */
   public PushSubscription(
       PopServices popping,
@@ -91,7 +95,9 @@ public final class PushSubscription implements AutoCloseable {
     this.blocking = blocking;
   }
 
-  /** The consumer can take so many more. */
+  /**
+   * Grants credits for more messages.
+   */
   public void request(int more) {
     synchronized (this) {
       credits += more;
@@ -99,7 +105,9 @@ public final class PushSubscription implements AutoCloseable {
     ask();
   }
 
-  /** Delivers nothing more. What was delivered can still be acknowledged. */
+  /**
+   * Stops delivering. Messages that were already delivered can still be acknowledged.
+   */
   @Override
   public void close() {
     synchronized (this) {
@@ -157,7 +165,7 @@ public final class PushSubscription implements AutoCloseable {
       try {
         deliver(answer);
       } catch (RuntimeException e) {
-        // The listener's: what it got comes again when its time is over.
+        // The listener failed. Its messages are redelivered when their leases expire.
         end(reason(e));
         return;
       }
@@ -188,7 +196,7 @@ public final class PushSubscription implements AutoCloseable {
       if (open) {
         listener.deliver(message);
       } else {
-        // Nobody has seen it: others of the group need not wait until its time is over.
+        // The message was not delivered, so other members need not wait for its lease to expire.
         var _ = message.extend(Duration.ZERO);
       }
     }

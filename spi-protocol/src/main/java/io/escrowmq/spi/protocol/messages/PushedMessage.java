@@ -9,12 +9,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A message that a consumer has for a time. What it says nothing about comes again when the time is
- * over. A late word about an older delivery changes nothing, and the outcome says so. Calls may
- * block for I/O before the stage is there: make them on virtual threads.
- *
- * @param attempt how often the group has had it, this time included
- * @param delivery which hand-over this is, for protocols whose clients name it later
+ * A message that is leased to a consumer. An unsettled message is redelivered when the lease expires. A late call about an older delivery has no effect, and the outcome reports that. Calls may block for I/O before returning a stage, so make them on virtual threads.
+ * @param attempt the number of deliveries to the group, including this one
+ * @param delivery identifies this delivery, for protocols whose clients refer to it later
  */
 public record PushedMessage(
     PlainMessage message,
@@ -25,11 +22,10 @@ public record PushedMessage(
     Details details) {
 
   /**
-   * What a message has beside its contents.
-   *
-   * @param uniqueId what its producer calls it; empty if it has none
-   * @param bornAtMs when it was sent, milliseconds since the epoch
-   * @param compressed whether the body is as its producer packed it: with zlib, LZ4 or Zstandard
+   * The metadata of a message.
+   * @param uniqueId the id assigned by the producer; empty if there is none
+   * @param bornAtMs the send time, in milliseconds since the epoch
+   * @param compressed whether the body is still compressed by the producer, with zlib, LZ4 or Zstandard
    */
   public record Details(String uniqueId, long bornAtMs, boolean compressed) {
 
@@ -41,19 +37,25 @@ public record PushedMessage(
     }
   }
 
-  /** The consumer is done with it. */
+  /**
+   * Acknowledges the message.
+   */
   public CompletionStage<Delivery.Outcome> ack() {
     return popping.ack(consumerGroup, List.of(delivery)).thenApply(List::getFirst);
   }
 
-  /** Gives it back for another attempt; with no time, when the group's rules say. */
+  /**
+   * Returns the message for a retry after the given delay. With a zero delay, the group's retry policy applies.
+   */
   public CompletionStage<Delivery.Outcome> retry(Duration after) {
     return popping
         .changeInvisible(consumerGroup, delivery, after.toMillis())
         .thenApply(PopServices.Changed::outcome);
   }
 
-  /** Keeps it for so long from now on, with all that came in the same answer. */
+  /**
+   * Extends the lease to the given time, counted from this call, for all messages of the same pop response.
+   */
   public CompletionStage<Delivery.Outcome> extend(Duration time) {
     return popping
         .leases()
@@ -61,7 +63,9 @@ public record PushedMessage(
         .thenApply(List::getFirst);
   }
 
-  /** Gives it up: it becomes a dead letter of the group. */
+  /**
+   * Moves the message to the group's dead letters.
+   */
   public CompletionStage<Delivery.Outcome> dead() {
     return popping.leases().giveUp(consumerGroup, delivery);
   }

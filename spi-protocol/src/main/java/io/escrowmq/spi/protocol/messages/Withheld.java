@@ -10,23 +10,23 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A message that somebody may not see, among others that he may: it has its place and its time, and
- * nothing else but the reason. So whoever walks through a queue comes past it. Stateless.
+ * A placeholder for a message that the caller may not see. The placeholder keeps only the message's position and time, plus the reason, so that a caller browsing a queue can move past the message. Stateless.
  */
 public final class Withheld {
 
   private static final String REASON = "EMQ_WITHHELD";
 
-  /** No message comes from there, and where it comes from is not the client's word. */
+  /**
+   * Marks placeholders. No real message has this born host, and clients cannot choose the born host.
+   */
   private static final InetSocketAddress NOWHERE =
       new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0);
 
   private Withheld() {}
 
   /**
-   * What is shown instead of the message.
-   *
-   * @param reason for the caller, in one line
+   * Returns the placeholder for a message.
+   * @param reason a one-line explanation for the caller
    */
   public static Message of(Message message, String reason) {
     return new MessageBuilder()
@@ -40,15 +40,16 @@ public final class Withheld {
         .stamped(message.queueOffset(), message.position(), message.storeTimeMs());
   }
 
-  /** Whether the message is there with its contents. */
+  /**
+   * Whether the message is a real message and not a placeholder.
+   */
   public static boolean isShown(Message message) {
     return reason(message).isEmpty();
   }
 
   /**
-   * Refuses a message without its contents, where it was the only one wanted.
-   *
-   * @throws BrokerException with {@link ErrorCode#NO_PERMISSION}
+   * Rejects a placeholder, for requests for a single message.
+   * @throws BrokerException with {@link ErrorCode#NO_PERMISSION} for a placeholder
    */
   public static void requireShown(Message message) {
     Optional<String> reason = reason(message);
@@ -57,7 +58,9 @@ public final class Withheld {
     }
   }
 
-  /** Why the message is not shown; empty if it is. */
+  /**
+   * Returns the reason why the message is withheld, or empty if it is not.
+   */
   public static Optional<String> reason(Message message) {
     return message.bornHost().equals(NOWHERE) ? message.property(REASON) : Optional.empty();
   }

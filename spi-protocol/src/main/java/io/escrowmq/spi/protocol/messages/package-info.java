@@ -1,6 +1,5 @@
 /**
- * Messages and subscriptions for protocols that are not RocketMQ's own: no adapter writes property
- * texts or counts leases by itself. Start at {@code PlainMessage} and {@code PushSubscription}.
+ * Messages and subscriptions for protocols other than RocketMQ's, so that adapters need not encode properties or manage leases themselves. Start at {@code PlainMessage} and {@code PushSubscription}.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.messages;

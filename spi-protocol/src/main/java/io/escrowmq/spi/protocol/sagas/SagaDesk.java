@@ -5,67 +5,75 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The sagas of one broker. Thread-safe; blocks, unless a method says otherwise. */
+/**
+ * Administration of one broker's sagas. Thread-safe; methods block unless stated otherwise.
+ */
 public interface SagaDesk {
-  /** Takes starts and answers ({@code docs/formats/sagas.md}). */
+  /**
+   * The topic that receives saga starts and step replies ({@code docs/formats/sagas.md}).
+   */
   String TOPIC = "EMQ_SAGA";
 
-  /** Most sagas on a page. */
+  /**
+   * The maximum number of sagas per page.
+   */
   int MAX_LIMIT = 1_000;
 
   /**
-   * By status, in the order of its constants. Open sagas come oldest first, ended ones newest
-   * first.
+   * Lists sagas by status, in the order of the status constants. Open sagas are listed oldest first, and finished sagas newest first.
    */
   Page list(Query query);
 
-  /** A saga with its steps, as long as it is kept. */
+  /**
+   * Returns a saga with its steps, if the saga is still retained.
+   */
   Optional<SagaDetails> find(String id);
 
   /**
-   * Does what an operator wants, with an audit record. Where the four-eyes rule is on and the wish
-   * decides something, proposes or confirms it.
-   *
-   * @param operator who; 1 to 128 characters
-   * @param reason why; 1 to 500 characters
+   * Applies an operator's action, with an audit record. Under the four-eyes rule, an action that decides something is proposed or confirmed instead.
+   * @param operator the operator's name; 1 to 128 characters
+   * @param reason the operator's reason; 1 to 500 characters
    */
   Verdict steer(String id, SagaWish wish, String operator, String reason);
 
   /**
-   * The topics to which a message for {@link #TOPIC} has the broker send what its sender chose.
-   * Does not block.
-   *
-   * <p>Throws as sending does if it is neither a start nor an answer
+   * Returns the topics to which a message for {@link #TOPIC} makes the broker send content chosen by the sender. Does not block. <p>Throws the same exception as a send if the message is neither a start nor a reply.
    */
   List<String> topicsOf(ByteBuffer body, int systemFlag);
 
   /**
-   * Which sagas are wanted.
-   *
-   * @param saga their name; empty for all
+   * A query for sagas.
+   * @param saga the saga name; empty for all
    * @param key empty for all
    * @param limit 1 to {@link #MAX_LIMIT}
-   * @param cursor of the page before
+   * @param cursor the cursor of the previous page
    */
   record Query(
       Set<SagaStatus> statuses, String saga, String key, int limit, Optional<String> cursor) {}
 
   /**
-   * Some sagas.
-   *
-   * @param cursor where to go on; empty at the end. A page that has one may have no entries
+   * A page of sagas.
+   * @param cursor the cursor for the next page; empty at the end. A page with a cursor may have no entries
    */
   record Page(List<SagaEntry> entries, Optional<String> cursor) {}
 
-  /** What came of a wish. */
+  /**
+   * The result of an operator's action.
+   */
   sealed interface Verdict {
-    /** It is done. */
+    /**
+     * The action was applied.
+     */
     record Applied(SagaStatus status) implements Verdict {}
 
-    /** A second operator has to want the same. */
+    /**
+     * A second operator must request the same action.
+     */
     record Proposed(SagaDetails.Proposal proposal) implements Verdict {}
 
-    /** It does not go with how the saga is; nothing was done. */
+    /**
+     * The action does not fit the saga's state; nothing changed.
+     */
     record Refused(String why, String remedy) implements Verdict {}
 
     /** There is no such saga. */

@@ -4,31 +4,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A saga with all that is kept of it.
- *
- * @param payloads of each step, in their order
- * @param notes the last 50, oldest first
+ * A saga with all its retained data.
+ * @param payloads the payloads of each step, in step order
+ * @param notes the last 50 history entries, oldest first
  */
 public record SagaDetails(
     SagaEntry entry, List<Payloads> payloads, List<Note> notes, Optional<Proposal> proposal) {
-  /** Most characters that are told of a command or an answer. */
+  /**
+   * The maximum number of characters shown of a command or a reply.
+   */
   public static final int MOST_CHARACTERS = 8_192;
 
   /**
-   * The beginnings of a step's command and answer, as JSON; empty where there is none.
-   *
+   * A step's command and reply as JSON, possibly truncated; empty if absent.
    * @param hidden true if the caller may not read the step's topic
    */
   public record Payloads(String command, String answer, boolean hidden) {}
 
   /**
-   * Something that happened.
-   *
-   * @param step empty if it is about the whole saga
+   * An entry in a saga's history.
+   * @param step empty if the entry concerns the whole saga
    */
   public record Note(long atMs, Event event, String step, String text) {}
 
-  /** What a note tells. The names are stored. */
+  /**
+   * The event that a history entry records. The names are stored.
+   */
   public enum Event {
     STARTED,
     SENT,
@@ -48,6 +49,8 @@ public record SagaDetails(
     UNDONE
   }
 
-  /** A wish that waits for a second operator. */
+  /**
+   * An action that is waiting for a second operator.
+   */
   public record Proposal(SagaWish wish, String operator, String reason, long atMs, long untilMs) {}
 }

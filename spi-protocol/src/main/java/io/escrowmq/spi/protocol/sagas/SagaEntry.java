@@ -3,11 +3,10 @@ package io.escrowmq.spi.protocol.sagas;
 import java.util.List;
 
 /**
- * A saga in a list. Times are milliseconds since the epoch.
- *
- * @param id 32 hexadecimal digits that follow from store, name and key
- * @param endedAtMs 0 while it is open
- * @param cause why it turned back; empty if it did not
+ * The summary of a saga. Times are in milliseconds since the epoch.
+ * @param id 32 hexadecimal digits derived from the store, the name and the key
+ * @param endedAtMs 0 while the saga is open
+ * @param cause the reason why the saga began to undo its steps; empty if it did not
  */
 public record SagaEntry(
     String id,
@@ -19,11 +18,10 @@ public record SagaEntry(
     String cause,
     List<Step> steps) {
   /**
-   * One of its steps.
-   *
-   * @param name also that of its topic
-   * @param stage from 0; steps with one number run side by side
-   * @param failures of what it is asked at the moment
+   * One step of the saga.
+   * @param name the step name, which is also its topic
+   * @param stage starts at 0; steps of the same stage run in parallel
+   * @param failures the number of failures of the step's current request
    */
   public record Step(String name, int stage, boolean pivot, StepState state, int failures) {}
 }

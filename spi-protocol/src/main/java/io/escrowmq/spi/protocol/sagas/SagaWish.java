@@ -1,41 +1,62 @@
 package io.escrowmq.spi.protocol.sagas;
 
 /**
- * What an operator wants of a saga.
- *
- * @param step which one is answered by hand; empty for other wishes
- * @param answer JSON, for {@link Kind#DONE}; else empty
+ * An operator's action on a saga.
+ * @param step the step that is answered manually; empty for other actions
+ * @param answer the JSON reply for {@link Kind#DONE}; otherwise empty
  */
 public record SagaWish(Kind kind, String step, String answer) {
-  /** The names are stored. */
+  /**
+   * The kind of action. The names are stored.
+   */
   public enum Kind {
-    /** Sends what waits for an answer again, at once. */
+    /**
+     * Immediately resends the requests that are waiting for a reply.
+     */
     RETRY,
-    /** Takes a proposal back. */
+    /**
+     * Withdraws a proposal.
+     */
     WITHDRAW,
-    /** As if the time limit had passed. */
+    /**
+     * Acts as if the saga's time limit had expired.
+     */
     TURN_BACK,
-    /** Answers for a step that is being done or settled. */
+    /**
+     * Replies on behalf of a step that is being executed or settled.
+     */
     DONE,
-    /** Answers for a pivot that is being settled. */
+    /**
+     * Replies on behalf of a pivot that is being settled.
+     */
     REFUSED,
-    /** Answers for a step that is being undone. */
+    /**
+     * Replies on behalf of a step that is being undone.
+     */
     UNDONE,
-    /** Answers for a step that is being confirmed. */
+    /**
+     * Replies on behalf of a step that is being confirmed.
+     */
     CONFIRMED;
 
-    /** Whether the four-eyes rule holds for it. */
+    /**
+     * Whether the four-eyes rule applies to this action.
+     */
     public boolean decides() {
       return this != RETRY && this != WITHDRAW;
     }
 
-    /** Whether it names a step. */
+    /**
+     * Whether this action names a step.
+     */
     public boolean answers() {
       return decides() && this != TURN_BACK;
     }
   }
 
-  /** One about the whole saga. */
+  /**
+   * Creates an action on the whole saga.
+   */
   public static SagaWish of(Kind kind) {
     return new SagaWish(kind, "", "");
   }

@@ -1,27 +1,51 @@
 package io.escrowmq.spi.protocol.sagas;
 
-/** How far a step of a saga is. The names are stored. */
+/**
+ * The state of a saga step. The names are stored.
+ */
 public enum StepState {
-  /** Its turn has not come, or never did. */
+  /**
+   * The step has not been reached.
+   */
   WAITING,
-  /** It has no command. */
+  /**
+   * The step has no command and is skipped.
+   */
   LEFT_OUT,
-  /** The application that defines the saga is asked for its command. */
+  /**
+   * The step's command has been requested from the application that defines the saga.
+   */
   COMPOSING,
-  /** Its command was sent. */
+  /**
+   * The step's command was sent.
+   */
   DOING,
-  /** The pivot has not answered in time, and is asked to say "done" or to close for good. */
+  /**
+   * The pivot did not reply in time, and has been asked to report "done" or to close permanently.
+   */
   SETTLING,
-  /** It has its effect. */
+  /**
+   * The step has taken effect.
+   */
   DONE,
-  /** It has no effect, and will have none. */
+  /**
+   * The step has no effect and never will.
+   */
   REFUSED,
-  /** All steps are done, and this one is told to make its reservation final. */
+  /**
+   * All steps are done, and this step has been asked to finalize its reservation.
+   */
   CONFIRMING,
-  /** Its reservation is final. */
+  /**
+   * The step's reservation is final.
+   */
   CONFIRMED,
-  /** It is told to take its effect back, if it has one. */
+  /**
+   * The step has been asked to undo its effect, if any.
+   */
   UNDOING,
-  /** It has no effect any more. */
+  /**
+   * The step no longer has an effect.
+   */
   UNDONE
 }

@@ -1,6 +1,5 @@
 /**
- * What operators see of sagas, and how they steer them. Start with {@link
- * io.escrowmq.spi.protocol.sagas.SagaDesk}.
+ * Saga administration: queries and operator actions. Start at {@link io.escrowmq.spi.protocol.sagas.SagaDesk}.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.sagas;

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a user may do. Only where no entry of {@code custom} matches do those of {@code defaults}
- * count.
- *
- * @param user name of the user
+ * A user's access control list. The entries of {@code defaults} apply only if no entry of {@code custom} matches.
+ * @param user the user name
  */
 public record Acl(String user, List<PolicyEntry> custom, List<PolicyEntry> defaults) {
 
-  /** The two lists. */
+  /**
+   * Selects one of the two entry lists.
+   */
   public enum Policy {
     CUSTOM,
     DEFAULT
@@ -30,12 +30,16 @@ public record Acl(String user, List<PolicyEntry> custom, List<PolicyEntry> defau
     };
   }
 
-  /** True if it says nothing. */
+  /**
+   * Whether there are no entries.
+   */
   public boolean isEmpty() {
     return custom.isEmpty() && defaults.isEmpty();
   }
 
-  /** The same with these entries; an entry takes the place of one about the same resources. */
+  /**
+   * Returns a copy with these entries added. An entry replaces an existing entry for the same resources.
+   */
   public Acl with(Policy policy, List<PolicyEntry> added) {
     List<PolicyEntry> merged = new ArrayList<>(entries(policy));
     for (PolicyEntry entry : added) {
@@ -45,7 +49,9 @@ public record Acl(String user, List<PolicyEntry> custom, List<PolicyEntry> defau
     return replaced(policy, merged);
   }
 
-  /** The same without what it says about exactly these resources. */
+  /**
+   * Returns a copy without the entry for exactly these resources.
+   */
   public Acl without(Policy policy, ResourcePattern resources) {
     return replaced(
         policy,

@@ -4,21 +4,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What users may do. Blocking; refusals are those of the door to the broker. Whoever calls this has
- * made sure that the caller may. Changes are durable when a method returns, and hold for every
- * request that comes after.
+ * Administration of access control lists. Blocking; errors are reported like those of the other broker services. The calling code must already have authorized the caller. Changes are durable when a method returns, and apply to every later request.
  */
 public interface Acls {
 
-  /** The list of a user. */
+  /**
+   * Returns a user's list.
+   */
   Optional<Acl> find(String user);
 
-  /** All lists, in the order of the users' names. */
+  /**
+   * Returns all lists, ordered by user name.
+   */
   List<Acl> list();
 
   /**
-   * Puts this in the place of the user's list; an empty one is none. Refused as an invalid
-   * parameter if there is no such user or the list is too long.
+   * Replaces the user's list; an empty list deletes it. Rejected as an invalid parameter if the user does not exist or the list is too long.
    */
   void put(Acl acl);
 }

@@ -3,7 +3,9 @@ package io.escrowmq.spi.protocol.security;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What is done to a resource. */
+/**
+ * An action on a resource.
+ */
 public enum Action {
   PUB("Pub"),
   SUB("Sub"),
@@ -12,7 +14,9 @@ public enum Action {
   DELETE("Delete"),
   GET("Get"),
   LIST("List"),
-  /** In an entry: every other one. */
+  /**
+   * In an entry, stands for all other actions.
+   */
   ALL("All");
 
   private final String label;
@@ -21,12 +25,16 @@ public enum Action {
     this.label = label;
   }
 
-  /** As operators write it. */
+  /**
+   * Returns the name that operators use.
+   */
   public String label() {
     return label;
   }
 
-  /** The action that operators write so, in any case. */
+  /**
+   * Returns the action with this label, ignoring case.
+   */
   public static Optional<Action> of(String label) {
     return Arrays.stream(values()).filter(it -> it.label.equalsIgnoreCase(label)).findFirst();
   }

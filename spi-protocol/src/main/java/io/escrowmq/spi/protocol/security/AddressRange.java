@@ -5,19 +5,22 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Addresses that begin with the same bits: {@code 10.1.0.0/16}, {@code fd00::/8}, or one address.
- *
- * @param base any address of the range
- * @param bits how many leading bits are the same
- * @param text as an operator wrote it
+ * A CIDR range such as {@code 10.1.0.0/16} or {@code fd00::/8}, or a single address.
+ * @param base any address in the range
+ * @param bits the prefix length
+ * @param text the range as the operator wrote it
  */
 public record AddressRange(InetAddress base, int bits, String text) {
 
-  /** Only digits: a name would be looked up in the network. */
+  /**
+   * Accepts only IP literals, because a host name would cause a DNS lookup.
+   */
   private static final Pattern NUMERIC =
       Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
-  /** What an operator wrote; empty if it is no range. */
+  /**
+   * Parses a range. Returns empty if the text is invalid.
+   */
   public static Optional<AddressRange> parse(String text) {
     int slash = text.indexOf('/');
     String address = slash < 0 ? text : text.substring(0, slash);
@@ -36,7 +39,9 @@ public record AddressRange(InetAddress base, int bits, String text) {
     }
   }
 
-  /** Whether the address is in it. */
+  /**
+   * Whether the range contains the address.
+   */
   public boolean contains(InetAddress address) {
     byte[] ours = base.getAddress();
     byte[] theirs = address.getAddress();

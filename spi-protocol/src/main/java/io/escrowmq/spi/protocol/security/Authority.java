@@ -2,28 +2,28 @@ package io.escrowmq.spi.protocol.security;
 
 import java.util.Optional;
 
-/** Knows who may log in and what they may do. Thread-safe. */
+/**
+ * Provides the users and their permissions. Thread-safe.
+ */
 public interface Authority {
 
   /**
-   * False: nobody is asked who they are, and everybody may do everything. Does not change while the
-   * server runs.
+   * Whether authentication is enabled. If not, every operation is allowed. Does not change while the server runs.
    */
   boolean enforced();
 
   /**
-   * True: a decision by hand about a transaction takes two super users, so none of them may act as
-   * its producer. Does not change while the server runs.
+   * Whether a manual decision about a transaction requires two operators, in which case such operators may not act as producers of transactions. Does not change while the server runs.
    */
   boolean fourEyes();
 
-  /** The user of this name if it may log in now. From memory: safe on an event loop. */
+  /**
+   * Returns the named user if that user may currently log in. Served from memory and safe on an event loop.
+   */
   Optional<Principal> principal(String name);
 
   /**
-   * Refuses a caller that lacks one of these rights: for what a protocol does by itself, such as
-   * asking a client something. See {@link io.escrowmq.spi.protocol.BrokerServices#as}; without a
-   * caller, and where nobody is asked, everything is allowed.
+   * Throws if the caller lacks any of these permissions. For operations that a protocol performs itself, such as sending a request to a client. See {@link io.escrowmq.spi.protocol.BrokerServices#as}; without a caller, or if authentication is disabled, everything is allowed.
    */
   default void require(Need... needs) {}
 
@@ -35,12 +35,18 @@ public interface Authority {
   @Deprecated
   default void requireSuperUser() {}
 
-  /** Refuses a caller that lacks a role, as {@link #require} does. */
+  /**
+   * Like {@link #require}, but checks a role.
+   */
   default void requireRole(Role role) {}
 
-  /** Who may log in. */
+  /**
+   * User administration.
+   */
   Users users();
 
-  /** What they may do. */
+  /**
+   * Access control list administration.
+   */
   Acls acls();
 }

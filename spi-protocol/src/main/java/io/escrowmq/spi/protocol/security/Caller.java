@@ -5,24 +5,29 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Who makes calls, as a protocol has found out.
- *
- * @param user whose signature or password was checked; empty if nobody's was
- * @param address where the client is: its own address, not that of a server that passed its call on
- * @param refusals hears why a call was refused, for logs and figures; must not block
+ * The caller that a protocol has identified.
+ * @param user the user whose signature or password was verified; empty if unauthenticated
+ * @param address the client's own address, not that of a server that forwarded the call
+ * @param refusals receives the reason for each rejected call, for logs and metrics; must not block
  */
 public record Caller(Optional<Principal> user, InetAddress address, Consumer<String> refusals) {
 
-  /** Somebody who is not known. */
+  /**
+   * The unauthenticated caller.
+   */
   public static final Caller NOBODY =
       new Caller(Optional.empty(), InetAddress.getLoopbackAddress(), _ -> {});
 
-  /** A user whose signature or password was checked. */
+  /**
+   * Creates a caller whose signature or password was verified.
+   */
   public static Caller of(Principal user, InetAddress address, Consumer<String> refusals) {
     return new Caller(Optional.of(user), address, refusals);
   }
 
-  /** The user with what it may do as of now; empty if it may not log in any more. */
+  /**
+   * Returns the user with its current permissions, or empty if the login is no longer valid.
+   */
   public Optional<Principal> now(Authority authority) {
     return user.flatMap(proven ->
         authority.principal(proven.name()).filter(current -> current.isSameLogin(proven)));

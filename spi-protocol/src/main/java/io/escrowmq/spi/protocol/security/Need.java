@@ -3,8 +3,7 @@ package io.escrowmq.spi.protocol.security;
 import java.util.Set;
 
 /**
- * What a request needs: one of these actions on a resource.
- *
+ * The permission that a request requires: any one of these actions on a resource.
  * @param anyOf never {@link Action#ALL}
  */
 public record Need(Resource resource, Set<Action> anyOf) {

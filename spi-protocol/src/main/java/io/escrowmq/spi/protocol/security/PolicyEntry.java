@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One rule: these actions on these resources, asked for from these addresses, are allowed or
- * denied.
- *
+ * An ACL entry, which allows or denies actions on resources for requests from certain addresses.
  * @param actions at least one
- * @param sources none for every address
+ * @param sources empty for all addresses
  */
 public record PolicyEntry(
     ResourcePattern resources, Set<Action> actions, List<AddressRange> sources, Decision decision) {
 
-  /** What the rule says. */
+  /**
+   * The effect of an entry.
+   */
   public enum Decision {
     ALLOW("Allow"),
     DENY("Deny");
@@ -25,7 +25,9 @@ public record PolicyEntry(
       this.label = label;
     }
 
-    /** As operators write it. */
+    /**
+     * Returns the name that operators use.
+     */
     public String label() {
       return label;
     }
@@ -45,7 +47,9 @@ public record PolicyEntry(
         && (sources.isEmpty() || sources.stream().anyMatch(range -> range.contains(from)));
   }
 
-  /** Whether this decides where both match. */
+  /**
+   * Whether this entry takes precedence when both entries match.
+   */
   boolean beats(PolicyEntry other, Resource resource) {
     int rank = Integer.compare(resources.rank(resource), other.resources().rank(resource));
     return rank > 0 || (rank == 0 && decision == Decision.DENY);

@@ -18,16 +18,16 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user as of now, with what it may do. Immutable: whoever changes a user or its access control
- * list makes another principal, so what a protocol derived from this one stays right for as long as
- * it is the one that {@link Authority#principal} gives.
+ * A snapshot of a user and its permissions. Immutable: a change to the user or its access control list creates a new principal, so data that a protocol derived from this instance stays valid for as long as {@link Authority#principal} returns this instance.
  */
 public final class Principal {
   private final User user;
   private final Acl acl;
   private final Set<Role> roles;
 
-  /** A user with this list. */
+  /**
+   * Creates a principal for a user with this access control list.
+   */
   public Principal(User user, Acl acl) {
     this.user = user;
     this.acl = acl;
@@ -38,40 +38,51 @@ public final class Principal {
                 : Role.withParts(user.roles()));
   }
 
-  /** Name of the user. */
+  /**
+   * Returns the user name.
+   */
   public String name() {
     return user.name();
   }
 
-  /** Whether this is the same user with the same secret, whatever both may do. */
+  /**
+   * Whether the other principal is the same user with the same secret, regardless of permissions.
+   */
   public boolean isSameLogin(Principal other) {
     return this == other
         || (name().equals(other.name()) && user.secret().equals(other.user.secret()));
   }
 
-  /** Whether it may do everything. */
+  /**
+   * Whether the user has all permissions.
+   */
   public boolean superUser() {
     return user.type() == User.Type.SUPER;
   }
 
-  /** What it may do as an operator, with the roles that are part of others. */
+  /**
+   * Returns the user's operator roles, including implied roles.
+   */
   public Set<Role> roles() {
     return roles;
   }
 
-  /** Whether it has this role, be it as a part of another. */
+  /**
+   * Whether the user has the role, directly or implied by another role.
+   */
   public boolean has(Role role) {
     return roles.contains(role);
   }
 
-  /** Whether this is its secret. */
+  /**
+   * Whether the text equals the user's secret.
+   */
   public boolean knows(String secret) {
     return user.secret().is(secret);
   }
 
   /**
-   * A new code that is keyed with its secret, for example of the algorithm {@code HmacSHA1}. Not
-   * thread-safe; after {@code doFinal} it can be used again.
+   * Returns a new MAC keyed with the user's secret, for example for the algorithm {@code HmacSHA1}. The MAC is not thread-safe and can be reused after {@code doFinal}.
    */
   public Mac keyed(String algorithm) {
     try {
@@ -80,18 +91,20 @@ public final class Principal {
           new SecretKeySpec(user.secret().reveal().getBytes(StandardCharsets.UTF_8), algorithm));
       return mac;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no " + algorithm, e);
+      throw new IllegalStateException("this Java runtime does not support " + algorithm, e);
     }
   }
 
   /**
-   * Its secret as the key of a protocol in which both sides show that they know it, such as DTLS.
+   * Returns the user's secret as a pre-shared key, for protocols such as DTLS.
    */
   public SecretKey sharedKey() {
     return new SecretKeySpec(user.secret().reveal().getBytes(StandardCharsets.UTF_8), "PSK");
   }
 
-  /** Whether there is anything at all to which it may do this. */
+  /**
+   * Whether the user is allowed this action on at least one resource.
+   */
   public boolean mayAnywhere(Action action) {
     return superUser()
         || Stream.concat(acl.custom().stream(), acl.defaults().stream())
@@ -101,12 +114,8 @@ public final class Principal {
   }
 
   /**
-   * Why it may not do this; empty if it may. Of the entries that match, the one about the fewest
-   * resources decides (one name before a longer beginning before a shorter one before all names);
-   * between equals a denial does. Where none matches its roles do, and without one that allows it
-   * the answer is no.
-   *
-   * @param from address of the peer
+   * Returns the reason for rejecting the request, or empty if the request is allowed. Among the matching entries, the most specific one decides: an exact name, then a longer prefix, then a shorter prefix, then all names. On a tie, a denial wins. If no entry matches, the user's roles decide, and the default is to deny.
+   * @param from the peer's address
    */
   public Optional<String> refusal(Need need, InetAddress from) {
     if (superUser()) {
@@ -126,11 +135,8 @@ public final class Principal {
   }
 
   /**
-   * The entry of its list that keeps it from this whatever its roles are, and whatever else it has
-   * a right on; empty if none does. An entry that allows one of the actions outweighs those that
-   * deny others.
-   *
-   * @param from address of the peer
+   * Returns the ACL entry that denies the request regardless of the user's roles and other permissions, or empty if there is none. An entry that allows one of the actions overrides entries that deny other actions.
+   * @param from the peer's address
    */
   public Optional<PolicyEntry> denial(Need need, InetAddress from) {
     PolicyEntry denial = null;
@@ -144,12 +150,16 @@ public final class Principal {
     return Optional.ofNullable(denial);
   }
 
-  /** Whether an entry of its list denies anything about topics. */
+  /**
+   * Whether any ACL entry denies an action on topics.
+   */
   public boolean isDeniedTopics() {
     return !deniedTopics().isEmpty();
   }
 
-  /** What those entries are about, whatever they deny and from where. */
+  /**
+   * Returns the resource patterns of the entries that deny actions on topics, regardless of their actions and source addresses.
+   */
   public List<ResourcePattern> deniedTopics() {
     return superUser()
         ? List.of()
@@ -161,9 +171,8 @@ public final class Principal {
   }
 
   /**
-   * Whether it has the role, and no entry of its list is about this.
-   *
-   * @param from address of the peer
+   * Whether the user has the role and, for at least one of the actions, no ACL entry matches.
+   * @param from the peer's address
    */
   public boolean allowedBy(Role role, Need need, InetAddress from) {
     return has(role)

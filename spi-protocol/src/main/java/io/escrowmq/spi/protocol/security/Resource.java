@@ -1,6 +1,8 @@
 package io.escrowmq.spi.protocol.security;
 
-/** One thing that is protected. */
+/**
+ * A protected resource.
+ */
 public record Resource(ResourceType type, String name) {
 
   private static final String RETRY = "%RETRY%";
@@ -16,8 +18,7 @@ public record Resource(ResourceType type, String name) {
   }
 
   /**
-   * A topic; a retry topic ({@code %RETRY%group} or, of one topic only, {@code %RETRY%group+topic})
-   * is its group's.
+   * Returns the resource for a topic. A retry topic ({@code %RETRY%group}, or {@code %RETRY%group+topic} for a single topic) maps to its group.
    */
   public static Resource topic(String name) {
     if (!name.startsWith(RETRY)) {
@@ -27,7 +28,9 @@ public record Resource(ResourceType type, String name) {
     return group(plus < 0 ? name.substring(RETRY.length()) : name.substring(RETRY.length(), plus));
   }
 
-  /** As operators write it, for example {@code Topic:orders}. */
+  /**
+   * Returns the form that operators write, for example {@code Topic:orders}.
+   */
   public String text() {
     return type.label() + ":" + name;
   }

@@ -4,18 +4,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which resources an entry is about: {@code *} for all, {@code Topic:*} for all of a type, {@code
- * Topic:orders-*} for those that begin so, {@code Topic:orders} for one.
- *
+ * The resources to which an entry applies: {@code *} for all, {@code Topic:*} for all of a type, {@code Topic:orders-*} for a prefix, and {@code Topic:orders} for one resource.
  * @param type null for every type
  * @param match how names are compared
- * @param name the name or its beginning; empty where every name matches
+ * @param name the name or prefix; empty if every name matches
  */
 public record ResourcePattern(@Nullable ResourceType type, Match match, String name) {
 
   private static final String ANY = "*";
 
-  /** More than any name is long. */
+  /**
+   * Greater than the length of any name.
+   */
   private static final int LITERAL_RANK = 1 << 16;
 
   /** How names are compared. */
@@ -25,7 +25,9 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
     ANY
   }
 
-  /** What an operator wrote; empty if it is no pattern. */
+  /**
+   * Parses a pattern. Returns empty if the text is invalid.
+   */
   public static Optional<ResourcePattern> parse(String text) {
     if (text.equals(ANY)) {
       return Optional.of(new ResourcePattern(null, Match.ANY, ""));
@@ -51,12 +53,16 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
         : Optional.empty();
   }
 
-  /** Whether it is about any resource of this type. */
+  /**
+   * Whether the pattern can match resources of this type.
+   */
   boolean isAbout(ResourceType wanted) {
     return type == null || type == wanted;
   }
 
-  /** Whether it is about this resource. */
+  /**
+   * Whether the pattern matches the resource.
+   */
   public boolean matches(Resource resource) {
     if (type == null) {
       return true;
@@ -69,14 +75,18 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
         };
   }
 
-  /** A topic, or a path of devices, stands for the paths below it too. */
+  /**
+   * A topic or device path also covers the paths below it.
+   */
   private boolean isAbove(Resource resource) {
     return type == ResourceType.TOPIC
         && resource.name().startsWith(name)
         && resource.name().startsWith("/", name.length());
   }
 
-  /** The more resources a pattern is about, the less; for one that matches this resource. */
+  /**
+   * Returns the specificity of this pattern for a resource that it matches. Broader patterns rank lower.
+   */
   int rank(Resource resource) {
     if (type == null) {
       return 0;
@@ -88,7 +98,9 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
     };
   }
 
-  /** As operators write it. */
+  /**
+   * Returns the form that operators write.
+   */
   public String text() {
     if (type == null) {
       return ANY;

@@ -3,12 +3,18 @@ package io.escrowmq.spi.protocol.security;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Kinds of things that are protected. */
+/**
+ * The types of protected resources.
+ */
 public enum ResourceType {
-  /** The server as a whole: its configuration, its figures, lists of everything. */
+  /**
+   * The server as a whole: its configuration, its statistics and all listings.
+   */
   CLUSTER("Cluster"),
   TOPIC("Topic"),
-  /** A consumer group; its retry topic belongs to it. */
+  /**
+   * A consumer group, including its retry topic.
+   */
   GROUP("Group");
 
   private final String label;
@@ -17,12 +23,16 @@ public enum ResourceType {
     this.label = label;
   }
 
-  /** As operators write it. */
+  /**
+   * Returns the name that operators use.
+   */
   public String label() {
     return label;
   }
 
-  /** The type that operators write so, in any case. */
+  /**
+   * Returns the type with this label, ignoring case.
+   */
   public static Optional<ResourceType> of(String label) {
     return Arrays.stream(values()).filter(it -> it.label.equalsIgnoreCase(label)).findFirst();
   }

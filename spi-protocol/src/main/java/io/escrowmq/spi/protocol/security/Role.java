@@ -4,21 +4,29 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * What a user may do as an operator, whatever the thing is called. A role is the weakest word about
- * a right: where an entry of the user's access control list is about it, that decides. None lets a
- * user be a producer of transactions or a consumer.
+ * An operator role, which applies to resources of any name. A role has the lowest precedence: a matching entry in the user's access control list overrides the role. No role allows a user to produce transactions or to consume.
  */
 public enum Role {
-  /** Sees everything, also messages. Part of every other role. */
+  /**
+   * Views everything, including messages. Implied by every other role.
+   */
   LOOK,
-  /** Changes topics, groups, offsets and dead letters, and sends messages by hand. */
+  /**
+   * Changes topics, groups, offsets and dead letters, and sends messages manually.
+   */
   OPERATE,
-  /** Decides transactions, and when producers are asked about them. */
+  /**
+   * Decides transactions and changes check-back rules.
+   */
   SETTLE,
-  /** Manages users and what they may do; has all other roles too. */
+  /**
+   * Manages users and permissions. Implies all other roles.
+   */
   ADMIN;
 
-  /** Whether it allows this to any topic, group and cluster. */
+  /**
+   * Whether the role allows the action on every topic, group and cluster.
+   */
   boolean allows(Action action) {
     return switch (action) {
       case GET, LIST -> true;
@@ -27,7 +35,9 @@ public enum Role {
     };
   }
 
-  /** These roles with those that are part of them. */
+  /**
+   * Returns these roles plus the roles that they imply.
+   */
   public static Set<Role> withParts(Set<Role> roles) {
     if (roles.contains(ADMIN)) {
       return EnumSet.allOf(Role.class);

@@ -3,26 +3,36 @@ package io.escrowmq.spi.protocol.security;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/** A text that must not appear in logs: it does not print itself. Immutable. */
+/**
+ * A string that must not appear in logs; its string form is masked. Immutable.
+ */
 public final class Secret {
   private final String text;
 
-  /** Hides a text. */
+  /**
+   * Wraps a string.
+   */
   public Secret(String text) {
     this.text = text;
   }
 
-  /** The text itself, for storing it and for computing signatures. */
+  /**
+   * Returns the plain text, for storage and for computing signatures.
+   */
   public String reveal() {
     return text;
   }
 
-  /** Whether there is nothing to keep secret. */
+  /**
+   * Whether the secret is empty.
+   */
   public boolean isEmpty() {
     return text.isEmpty();
   }
 
-  /** Whether this is the text; takes as long for a text that nearly is as for any other. */
+  /**
+   * Compares the secret with a text in constant time.
+   */
   public boolean is(String guess) {
     return MessageDigest.isEqual(
         text.getBytes(StandardCharsets.UTF_8), guess.getBytes(StandardCharsets.UTF_8));

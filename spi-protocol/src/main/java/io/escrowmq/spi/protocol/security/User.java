@@ -5,11 +5,10 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Somebody who may log in.
- *
+ * A user account.
  * @param name the access key of RocketMQ clients
- * @param secret what signatures are made with
- * @param roles what it may do as an operator; a super user needs none
+ * @param secret the key for signatures
+ * @param roles the user's operator roles; a super user needs none
  */
 public record User(String name, Secret secret, Type type, Status status, Set<Role> roles) {
 
@@ -17,16 +16,24 @@ public record User(String name, Secret secret, Type type, Status status, Set<Rol
     roles = roles.isEmpty() ? Set.of() : Collections.unmodifiableSet(EnumSet.copyOf(roles));
   }
 
-  /** Somebody without roles. */
+  /**
+   * Creates a user without roles.
+   */
   public User(String name, Secret secret, Type type, Status status) {
     this(name, secret, type, status, Set.of());
   }
 
-  /** What a user may do without an access control list. */
+  /**
+   * The permissions that a user has without an access control list.
+   */
   public enum Type {
-    /** Everything. */
+    /**
+     * All permissions.
+     */
     SUPER("Super"),
-    /** Nothing. */
+    /**
+     * No permissions.
+     */
     NORMAL("Normal");
 
     private final String label;
@@ -35,13 +42,17 @@ public record User(String name, Secret secret, Type type, Status status, Set<Rol
       this.label = label;
     }
 
-    /** As operators write it. */
+    /**
+     * Returns the name that operators use.
+     */
     public String label() {
       return label;
     }
   }
 
-  /** Whether a user may log in now. */
+  /**
+   * Whether a user may log in.
+   */
   public enum Status {
     ENABLED("enable"),
     DISABLED("disable");
@@ -52,7 +63,9 @@ public record User(String name, Secret secret, Type type, Status status, Set<Rol
       this.label = label;
     }
 
-    /** As operators write it. */
+    /**
+     * Returns the name that operators use.
+     */
     public String label() {
       return label;
     }

@@ -4,33 +4,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who may log in. Blocking; refusals are those of the door to the broker. Whoever calls this has
- * made sure that the caller may. Changes are durable when a method returns, and hold for every
- * request that comes after.
+ * Administration of users. Blocking; errors are reported like those of the other broker services. The calling code must already have authorized the caller. Changes are durable when a method returns, and apply to every later request.
  */
 public interface Users {
 
-  /** The user of this name. */
+  /**
+   * Returns the user with this name.
+   */
   Optional<User> find(String name);
 
   /** All users, in name order. */
   List<User> list();
 
   /**
-   * Adds a user. Refused as an invalid parameter if the name is taken or not allowed, or the secret
-   * is empty.
+   * Adds a user. Rejected as an invalid parameter if the name is in use or not allowed, or if the secret is empty.
    */
   void create(User user);
 
   /**
-   * Puts this in the place of the user of the same name. Refused as an invalid parameter if there
-   * is none, as an illegal operation if it comes from the server's settings.
+   * Replaces the user with the same name. Rejected as an invalid parameter if the user does not exist, and as an illegal operation if the user is defined in the server's settings.
    */
   void change(User user);
 
   /**
-   * Removes a user and its access control list; nothing happens if there is none. Refused as an
-   * illegal operation if it comes from the server's settings.
+   * Deletes a user and the user's access control list; does nothing if the user does not exist. Rejected as an illegal operation if the user is defined in the server's settings.
    */
   void delete(String name);
 

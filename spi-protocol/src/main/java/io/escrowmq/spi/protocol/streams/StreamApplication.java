@@ -9,14 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one broker has of a stream application.
- *
- * @param row its name, layout and plan
- * @param instances those that are connected, sorted
- * @param tasks those that are at home here, sorted
- * @param backlogs what waits here, for each task that has any; a partition may be at home on
- *     another broker
- * @param refusal why a commit was refused in the last seconds, with the remedy; empty if none was
+ * One broker's view of a stream application.
+ * @param row the application's name, layout and plan
+ * @param instances the connected instances, sorted
+ * @param tasks the tasks hosted on this broker, sorted
+ * @param backlogs the backlog on this broker for each task that has one; a partition's task may be hosted on another broker
+ * @param refusal the reason and remedy if a commit was rejected in the last few seconds; otherwise empty
  */
 public record StreamApplication(
     ApplicationRow row,
@@ -28,24 +26,26 @@ public record StreamApplication(
 
   /**
    * A task.
-   *
-   * @param owner one of the instances; empty if none has it
+   * @param owner the instance that owns the task; empty if unassigned
    */
   public record Task(TaskRow row, String owner) {}
 
   /**
-   * Events that a task has not committed.
-   *
-   * @param oldestMs when the oldest was stored, milliseconds since the epoch
+   * The events that a task has not committed.
+   * @param oldestMs when the oldest event was stored, in milliseconds since the epoch
    */
   public record Backlog(long events, long oldestMs) {}
 
-  /** Its name, which is also that of its consumer group. */
+  /**
+   * Returns the application's name, which is also the name of its consumer group.
+   */
   public String name() {
     return row.name();
   }
 
-  /** Of all tasks here. */
+  /**
+   * Returns the total state size of the tasks on this broker.
+   */
   public StateSize size() {
     return tasks.stream().map(it -> it.row().size()).reduce(StateSize.NONE, StateSize::plus);
   }

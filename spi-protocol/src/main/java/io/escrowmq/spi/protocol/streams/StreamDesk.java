@@ -5,29 +5,30 @@ import io.escrowmq.stream.coordinator.TaskName;
 import java.util.List;
 import java.util.Optional;
 
-/** The stream applications of one broker, for operators. Thread-safe; blocks. */
+/**
+ * Administration of one broker's stream applications. Thread-safe and blocking.
+ */
 public interface StreamDesk {
-  /** In the order of their names. */
+  /**
+   * Lists the applications in name order.
+   */
   List<StreamApplication> list();
 
-  /** Empty if this broker does not know it. */
+  /**
+   * Returns an application, or empty if this broker does not know the application.
+   */
   Optional<StreamApplication> find(String application);
 
   /**
-   * Lets parked tasks go on, with an audit record.
-   *
-   * @param task as {@link TaskName} prints it; empty for all that are parked
-   * @param skip true gives up the event that failed, or the messages that are missing; false tries
-   *     again
-   * @return the tasks that were parked; none if this broker has no such task
+   * Resumes parked tasks, with an audit record.
+   * @param task a task in the string form of {@link TaskName}; empty for all parked tasks
+   * @param skip true to skip the failed event or the missing messages; false to retry
+   * @return the tasks that were parked; empty if this broker has no such task
    */
   List<TaskName> resume(String application, String task, boolean skip);
 
   /**
-   * Forgets state and positions together, with an audit record; results stay. Refused with {@link
-   * ErrorCode#ILLEGAL_OPERATION} while an instance runs. It has to be done on every broker: until
-   * then, no instance starts. It may be repeated.
-   *
+   * Deletes an application's state and positions together, with an audit record; the output is kept. Rejected with {@link ErrorCode#ILLEGAL_OPERATION} while an instance is running. No instance starts until the reset has been done on every broker. May be repeated.
    * @return false if this broker does not know the application
    */
   boolean reset(String application);

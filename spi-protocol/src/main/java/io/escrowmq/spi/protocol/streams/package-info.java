@@ -1,6 +1,5 @@
 /**
- * Stream applications: {@link io.escrowmq.spi.protocol.StreamServices} is what their instances ask,
- * {@link io.escrowmq.spi.protocol.streams.StreamDesk} what operators see and do.
+ * Stream applications. Instances call {@link io.escrowmq.spi.protocol.StreamServices}, and operators use {@link io.escrowmq.spi.protocol.streams.StreamDesk}.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.streams;

@@ -5,18 +5,16 @@ import java.util.Optional;
 
 /**
  * A record of the audit trail.
- *
- * @param auditOffset its offset on the audit topic
- * @param event what happened, for example {@code DECIDED}
- * @param atMs server time, milliseconds since the epoch
- * @param handle of the transaction, 32 hexadecimal digits
- * @param key unique key of the message
- * @param queue where the message is or was to be visible, {@code topic-number}
- * @param by by which way
- * @param identity client id, user or rule
- * @param decision of a {@code DECIDED} record
- * @param queueOffset offset of the message that this decision made visible; -1 if there is none,
- *     not yet, or it is forgotten
+ * @param auditOffset the record's offset in the audit topic
+ * @param event the event type, for example {@code DECIDED}
+ * @param atMs the server time, in milliseconds since the epoch
+ * @param handle the transaction's handle, 32 hexadecimal digits
+ * @param key the message's unique key
+ * @param queue the message's destination queue, as {@code topic-number}
+ * @param by the source of the event
+ * @param identity the client id, user or rule
+ * @param decision the decision of a {@code DECIDED} record
+ * @param queueOffset the offset of the message that this decision made visible; -1 if there is none, none yet, or the offset is no longer known
  * @param more all fields of the record
  */
 public record AuditEvent(

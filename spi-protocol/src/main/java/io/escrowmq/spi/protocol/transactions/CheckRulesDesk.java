@@ -5,35 +5,42 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When and how often producers are asked about undecided transactions. A field of the topic counts
- * before the producer group's, that before the cluster's. Blocking, thread-safe; a value out of its
- * range is a {@link io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
+ * Administration of the rules for when and how often undecided transactions are checked back. For each field, a topic's rule overrides the producer group's rule, which overrides the cluster's. Blocking and thread-safe. A value out of range causes a {@link io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
  */
 public interface CheckRulesDesk {
 
-  /** What groups and topics want otherwise than the cluster. */
+  /**
+   * Returns the overrides of all groups and topics.
+   */
   List<Entry> all();
 
-  /** What counts for a group's message on a topic; every field is present. */
+  /**
+   * Returns the effective rules for a group's message on a topic. Every field is present.
+   */
   Rules of(String producerGroup, String topic);
 
-  /** Sets what a group or topic wants otherwise, in place of what it wanted before. */
+  /**
+   * Sets the overrides of a group or topic, replacing any previous overrides.
+   */
   void put(Scope scope, String name, Rules wanted, String operator);
 
   /**
-   * Removes what a group or topic wants otherwise.
-   *
-   * @return false if that was nothing
+   * Removes the overrides of a group or topic.
+   * @return false if there were none
    */
   boolean remove(Scope scope, String name, String operator);
 
-  /** What rules are about. */
+  /**
+   * The kind of resource to which rules apply.
+   */
   enum Scope {
     GROUP,
     TOPIC
   }
 
-  /** What becomes of a transaction that nobody decides. */
+  /**
+   * The action for a transaction that is still undecided when check-backs end.
+   */
   enum OnGiveUp {
     PARK,
     /** Unsafe, and for groups only. */
@@ -44,15 +51,14 @@ public interface CheckRulesDesk {
   record Entry(Scope scope, String name, Rules rules) {}
 
   /**
-   * Rules; an empty field leaves what is set in the wider circle.
-   *
-   * @param first from the half message to the first question
-   * @param interval from the first question to the second
-   * @param backoffPercent each further interval in percent of the one before, 100 to 1000
-   * @param maxInterval no interval is longer
-   * @param jitterPercent each interval is longer or shorter by up to so much, 0 to 50
-   * @param limit questions that reached a producer before it is given up; 0 for no limit
-   * @param maxAge age at which it is given up
+   * Check-back rules. An empty field inherits the value of the wider scope.
+   * @param first the time from the half message to the first check-back
+   * @param interval the time from the first check-back to the second
+   * @param backoffPercent each further interval as a percentage of the previous one, 100 to 1000
+   * @param maxInterval the maximum interval
+   * @param jitterPercent the maximum random deviation of each interval, 0 to 50
+   * @param limit the number of check-backs that must reach a producer before the server gives up; 0 for no limit
+   * @param maxAge the age at which the server gives up
    */
   record Rules(
       Optional<Duration> first,

@@ -3,28 +3,30 @@ package io.escrowmq.spi.protocol.transactions;
 import io.escrowmq.spi.storage.Message;
 import java.util.Optional;
 
-/** For producer groups that look by themselves what is open. Blocking, thread-safe. */
+/**
+ * Services for producer groups that poll for their undecided transactions instead of receiving check-backs. Blocking and thread-safe.
+ */
 @FunctionalInterface
 public interface PullChecks {
 
-  /** Undecided transactions of the group that the caller may decide about. */
+  /**
+   * Lists the group's undecided transactions that the caller may decide.
+   */
   default TransactionDesk.Page open(String producerGroup, int limit, Optional<String> cursor) {
-    throw new UnsupportedOperationException("this server does not list what is open");
+    throw new UnsupportedOperationException("this server does not list open transactions");
   }
 
   /**
-   * The message of one of the group's undecided transactions, as an owned copy; empty if there is
-   * no such transaction, or it has several messages.
+   * Returns the message of one of the group's undecided transactions as an owned copy. Empty if the transaction does not exist or is a multi-message transaction.
    */
   default Optional<Message> message(String handle, String producerGroup) {
     throw new UnsupportedOperationException("this server does not show undecided messages");
   }
 
   /**
-   * The group's answer about one of its transactions.
-   *
-   * @param identity who answers, for the audit record
-   * @return {@link TransactionDesk.Verdict.NotFound} also if the transaction is another group's
+   * Applies the group's decision about one of its transactions.
+   * @param identity the deciding party, for the audit record
+   * @return {@link TransactionDesk.Verdict.NotFound} also if the transaction belongs to another group
    */
   TransactionDesk.Verdict answer(
       String handle, String producerGroup, TransactionEntry.Decision decision, String identity);

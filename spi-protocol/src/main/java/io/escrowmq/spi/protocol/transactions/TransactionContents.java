@@ -5,27 +5,25 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Optional;
 
-/** What is in undecided transactions, for whoever decides about them. Blocking, thread-safe. */
+/**
+ * Shows the messages of undecided transactions to the operators that decide them. Blocking and thread-safe.
+ */
 public interface TransactionContents {
 
   /**
-   * The messages of an undecided transaction in the order of their numbers; none if nothing
-   * undecided has the handle. The first of them come with their contents, as owned copies, as far
-   * as these fit a MiB, but at least one: the others are asked for by their number.
-   *
-   * @param from first number wanted; a transaction of a single message has 0
-   * @param contents most messages that come with their contents
+   * Returns the messages of an undecided transaction in sequence order, or none if no undecided transaction has the handle. The first messages include their contents as owned copies, up to 1 MiB but at least one message; request the others by their sequence number.
+   * @param from the first sequence number; 0 for a single-message transaction
+   * @param contents the maximum number of messages that include their contents
    */
   List<Part> of(String handle, int from, int contents);
 
   /**
-   * A message that becomes visible with the commit.
-   *
-   * @param sequence its producer's number of it
-   * @param queue where it will be visible
-   * @param deliverAtMs earliest visibility, milliseconds since the epoch; 0 for at once
-   * @param message empty if it is hidden, or did not fit
-   * @param hidden true if the caller may not read its topic
+   * A message that the commit makes visible.
+   * @param sequence the producer's sequence number
+   * @param queue the destination queue
+   * @param deliverAtMs the earliest delivery time, in milliseconds since the epoch; 0 for immediate delivery
+   * @param message empty if the message is hidden or did not fit
+   * @param hidden true if the caller may not read the message's topic
    */
   record Part(
       int sequence, QueueId queue, long deliverAtMs, Optional<Message> message, boolean hidden) {}

@@ -5,64 +5,71 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where operators look at transactions and decide by hand. Handles are 32 hexadecimal digits.
- * Blocking, thread-safe; wrong input is a {@link io.escrowmq.spi.protocol.BrokerException} with
- * {@code INVALID_PARAMETER}.
+ * Transaction queries and manual decisions for operators. Handles are 32 hexadecimal digits. Blocking and thread-safe. Invalid input causes a {@link io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
  */
 public interface TransactionDesk {
 
   /**
-   * Lists transactions: parked ones, then held ones, then decided ones, newest first. Looks at a
-   * bounded number for each page, so a page may be short, or empty, and not the last.
+   * Lists transactions: parked, then held, then decided, newest first. Each page scans a bounded number of transactions, so a short or empty page is not necessarily the last.
    */
   Page list(Query query);
 
-  /** A transaction with its history, or empty if nothing is known of it. */
+  /**
+   * Returns a transaction with its history, or empty if the transaction is unknown.
+   */
   Optional<Details> find(String handle);
 
-  /** Records of the audit trail. */
+  /**
+   * Returns records of the audit trail.
+   */
   Trail trail(TrailQuery query);
 
-  /** Decides by hand; where the four-eyes rule is on, proposes or confirms. */
+  /**
+   * Decides a transaction manually. Under the four-eyes rule, proposes or confirms the decision instead.
+   */
   Verdict decide(String handle, TransactionEntry.Decision decision, String operator, String reason);
 
   /**
-   * Lets a parked transaction be asked about again.
-   *
-   * @return false if it is not parked now
+   * Resumes the check-backs of a parked transaction.
+   * @return false if the transaction is not parked
    */
   boolean rearm(String handle, String operator, String reason);
 
   /**
-   * Takes back what was proposed about the transaction.
-   *
-   * @return false if nothing is proposed
+   * Withdraws the proposed decision about a transaction.
+   * @return false if there is no proposal
    */
   boolean withdraw(String handle, String operator, String reason);
 
-  /** The messages that are decided about. */
+  /**
+   * The messages of undecided transactions.
+   */
   default TransactionContents contents() {
     throw new UnsupportedOperationException("this server does not show undecided messages");
   }
 
-  /** For producer groups that look by themselves. */
+  /**
+   * The services for producer groups that poll for their undecided transactions.
+   */
   PullChecks pullChecks();
 
-  /** When and how often producers are asked. */
+  /**
+   * The check-back rules.
+   */
   CheckRulesDesk rules();
 
-  /** What waits for a second operator, at most 1000. */
+  /**
+   * Returns up to 1000 proposals that are waiting for a second operator.
+   */
   List<Proposal> proposals();
 
   /**
-   * Which transactions are wanted; all conditions must hold.
-   *
-   * @param states empty: the undecided ones, or with a key all
-   * @param key the unique key of a message, the key of a transaction of several, or, of undecided
-   *     ones, a word of their messages' keys
-   * @param minAgeMs time since the half message came, at least, milliseconds
-   * @param limit most entries wanted, 1 to 1000
-   * @param cursor what the previous page gave; empty for the first page
+   * A query for transactions; all conditions must hold.
+   * @param states if empty, the undecided states, or all states when a key is given
+   * @param key a message's unique key, the key of a multi-message transaction or, for undecided transactions, one of their messages' keys
+   * @param minAgeMs the minimum time since the half message arrived, in milliseconds
+   * @param limit the maximum number of entries, 1 to 1000
+   * @param cursor the cursor of the previous page; empty for the first page
    */
   record Query(
       Set<TransactionEntry.State> states,
@@ -78,18 +85,16 @@ public interface TransactionDesk {
   }
 
   /**
-   * Some transactions.
-   *
-   * @param cursor where to go on; empty if that was all
+   * A page of transactions.
+   * @param cursor the cursor for the next page; empty at the end
    */
   record Page(List<TransactionEntry> entries, Optional<String> cursor) {}
 
   /**
-   * A transaction and what happened to it.
-   *
+   * A transaction and its history.
    * @param events newest first
-   * @param complete false if there are more events: of these the newest are given, and the decision
-   * @param proposal what waits for a second operator
+   * @param complete false if the history is truncated to the newest events plus the decision
+   * @param proposal the decision that is waiting for a second operator
    */
   record Details(
       TransactionEntry entry,
@@ -98,13 +103,12 @@ public interface TransactionDesk {
       Optional<Proposal> proposal) {}
 
   /**
-   * Which records of the audit trail are wanted.
-   *
-   * @param events {@code DECIDED}, {@code CONFLICT} and others; empty for all
-   * @param fromMs first store time, inclusive, milliseconds since the epoch
-   * @param toMs last store time, exclusive, milliseconds since the epoch
-   * @param limit most records wanted, 1 to 1000
-   * @param cursor what the previous page gave; empty for the first page
+   * A query for records of the audit trail.
+   * @param events the event types, such as {@code DECIDED} and {@code CONFLICT}; empty for all
+   * @param fromMs the first store time, inclusive, in milliseconds since the epoch
+   * @param toMs the last store time, exclusive, in milliseconds since the epoch
+   * @param limit the maximum number of records, 1 to 1000
+   * @param cursor the cursor of the previous page; empty for the first page
    */
   record TrailQuery(
       Set<String> events,
@@ -119,18 +123,16 @@ public interface TransactionDesk {
   }
 
   /**
-   * Some records.
-   *
-   * @param complete false if the trail no longer reaches back to the beginning of the time wanted
-   * @param cursor where to go on; empty if that was all
+   * A page of audit records.
+   * @param complete false if the trail no longer reaches back to the start of the requested period
+   * @param cursor the cursor for the next page; empty at the end
    */
   record Trail(List<AuditEvent> events, boolean complete, Optional<String> cursor) {}
 
   /**
-   * A decision that waits for a second operator.
-   *
-   * @param atMs when it was proposed, milliseconds since the epoch
-   * @param untilMs from then on it counts no more, milliseconds since the epoch
+   * A decision that is waiting for a second operator.
+   * @param atMs when the decision was proposed, in milliseconds since the epoch
+   * @param untilMs when the proposal expires, in milliseconds since the epoch
    */
   record Proposal(
       String handle,
@@ -140,25 +142,39 @@ public interface TransactionDesk {
       long atMs,
       long untilMs) {}
 
-  /** What came of a decision by hand. */
+  /**
+   * The result of a manual decision.
+   */
   sealed interface Verdict {
 
-    /** It is decided so, now or before. */
+    /**
+     * The transaction has this decision, from this call or an earlier one.
+     */
     record Decided(TransactionEntry.Decision decision, boolean repeated) implements Verdict {}
 
-    /** It was decided the other way before; nothing changed. */
+    /**
+     * The transaction already has the opposite decision; nothing changed.
+     */
     record Conflict(TransactionEntry.Decision recorded) implements Verdict {}
 
-    /** No such transaction, or it was decided longer ago than decisions are kept. */
+    /**
+     * The transaction does not exist, or was decided longer ago than the decision retention.
+     */
     record NotFound() implements Verdict {}
 
-    /** Noted: a second operator has to ask for the same. */
+    /**
+     * The proposal was recorded. A second operator must request the same decision.
+     */
     record Proposed(Proposal proposal) implements Verdict {}
 
-    /** The same operator proposed it before; it takes another one. */
+    /**
+     * The same operator has already proposed this decision; a different operator must confirm it.
+     */
     record SecondOperatorNeeded(Proposal proposal) implements Verdict {}
 
-    /** The other decision is proposed: withdraw it first. */
+    /**
+     * The opposite decision is proposed and must be withdrawn first.
+     */
     record OtherProposed(Proposal proposal) implements Verdict {}
   }
 }

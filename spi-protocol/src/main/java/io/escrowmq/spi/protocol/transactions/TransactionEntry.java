@@ -3,15 +3,13 @@ package io.escrowmq.spi.protocol.transactions;
 import java.util.Optional;
 
 /**
- * A transaction as the register knows it. What the store has forgotten is empty or -1.
- *
+ * The summary of a transaction. Values that the store no longer has are empty or -1.
  * @param handle 32 hexadecimal digits
- * @param key unique key of the message
- * @param queue where the message is or will be visible, {@code topic-number}
- * @param heldAtMs when the half message came, milliseconds since the epoch
- * @param attempts questions that reached a producer
- * @param deliverAtMs earliest visibility after a commit, milliseconds since the epoch; 0 for at
- *     once
+ * @param key the message's unique key
+ * @param queue the message's destination queue, as {@code topic-number}
+ * @param heldAtMs when the half message arrived, in milliseconds since the epoch
+ * @param attempts the number of check-backs that reached a producer
+ * @param deliverAtMs the earliest delivery time after a commit, in milliseconds since the epoch; 0 for immediate delivery
  * @param open present while undecided
  * @param decided present once decided
  */
@@ -27,13 +25,17 @@ public record TransactionEntry(
     Optional<Open> open,
     Optional<Decided> decided) {
 
-  /** Where the message is or will be visible; empty text if that is forgotten. */
+  /**
+   * Returns the message's destination topic, or an empty string if the topic is no longer known.
+   */
   public String topic() {
     int end = queue.lastIndexOf('-');
     return end < 0 ? "" : queue.substring(0, end);
   }
 
-  /** Where a transaction stands. */
+  /**
+   * The state of a transaction.
+   */
   public enum State {
     HELD,
     PARKED,
@@ -48,23 +50,21 @@ public record TransactionEntry(
   }
 
   /**
-   * What an undecided transaction waits for.
-   *
-   * @param sender client id of the instance that sent the half message
-   * @param nextCheckAtMs when the next question is due, -1 if none is
-   * @param lastAsked client id of the instance asked last, empty if none was
-   * @param lastAskedAtMs when that was, 0 if never
-   * @param parked why nobody is asked any more, empty if somebody is
+   * The check-back state of an undecided transaction.
+   * @param sender the client id of the instance that sent the half message
+   * @param nextCheckAtMs when the next check-back is due; -1 if none is scheduled
+   * @param lastAsked the client id of the instance that received the last check-back; empty if none
+   * @param lastAskedAtMs the time of the last check-back; 0 if none
+   * @param parked the reason why the transaction is parked; empty if it is not
    */
   public record Open(
       String sender, long nextCheckAtMs, String lastAsked, long lastAskedAtMs, String parked) {}
 
   /**
-   * Who decided, how and when.
-   *
-   * @param by by which way, for example {@code PRODUCER} or {@code OPERATOR}
-   * @param identity client id, user or rule
-   * @param queueOffset offset of the visible message, -1 if there is none or it is forgotten
+   * The details of a decision.
+   * @param by the source of the decision, for example {@code PRODUCER} or {@code OPERATOR}
+   * @param identity the client id, user or rule
+   * @param queueOffset the offset of the visible message; -1 if there is none or the offset is no longer known
    */
   public record Decided(
       Decision decision, String by, String identity, String reason, long atMs, long queueOffset) {}

@@ -1,8 +1,5 @@
 /**
- * Transactions as operators see them: what is open, what was decided by whom, and decisions by
- * hand.
- *
- * <p>Start at {@link io.escrowmq.spi.protocol.transactions.TransactionDesk}.
+ * Transaction administration: open transactions, the history of decisions, and manual decisions. <p>Start at {@link io.escrowmq.spi.protocol.transactions.TransactionDesk}.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.transactions;

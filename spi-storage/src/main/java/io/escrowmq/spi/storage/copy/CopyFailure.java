@@ -2,7 +2,9 @@ package io.escrowmq.spi.storage.copy;
 
 import io.escrowmq.spi.storage.OwnCommand;
 
-/** A copy that cannot be made, or that did not turn out equal. The target is of no use then. */
+/**
+ * Thrown when a copy fails or differs from its source. The target is then unusable.
+ */
 public final class CopyFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -14,7 +16,9 @@ public final class CopyFailure extends RuntimeException {
     this.remedy = OwnCommand.in(remedy);
   }
 
-  /** What to do, one sentence. */
+  /**
+   * Returns the action to take, in one sentence.
+   */
   public String remedy() {
     return remedy;
   }

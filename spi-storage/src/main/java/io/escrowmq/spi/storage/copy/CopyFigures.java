@@ -1,22 +1,20 @@
 package io.escrowmq.spi.storage.copy;
 
 /**
- * How much there was.
- *
- * @param queues queues whose next offset is not 0
- * @param messages visible messages
- * @param messageBytes their bytes
- * @param holds held messages
- * @param decisions remembered decisions about holds
- * @param rows table rows
+ * The amount of data copied or compared.
+ * @param queues the queues whose next offset is not 0
+ * @param messages the visible messages
+ * @param messageBytes the total size of the visible messages
+ * @param holds the held messages
+ * @param decisions the retained decisions about holds
+ * @param rows the table rows
  */
 public record CopyFigures(
     long queues, long messages, long messageBytes, long holds, long decisions, long rows) {
 
   /**
-   * True if the store holds nothing.
-   *
-   * @deprecated {@link StoreCopy#isEmpty} looks at the store itself.
+   * Whether the store holds nothing.
+   * @deprecated Use {@link StoreCopy#isEmpty}, which inspects the store itself.
    */
   @Deprecated
   public boolean isEmpty() {

@@ -1,20 +1,23 @@
 package io.escrowmq.spi.storage.copy;
 
-/** Hears how a copy gets on, on the thread that copies, often: it should be cheap. */
+/**
+ * Receives the progress of a copy. Called frequently on the copying thread, so implementations should be cheap.
+ */
 @FunctionalInterface
 public interface CopyListener {
 
   /** Total of a step whose size is known only at its end. */
   long UNKNOWN = -1;
 
-  /** Nobody listens. */
+  /**
+   * A listener that ignores all progress.
+   */
   CopyListener NONE = (step, done, total) -> {};
 
   /**
-   * A step got this far.
-   *
-   * @param done messages, holds, decisions or rows (all of them in the comparison)
-   * @param total how many there will be, or {@link #UNKNOWN}
+   * Reports the progress of a step.
+   * @param done the number of messages, holds, decisions or rows processed; in the comparison, messages and holds together
+   * @param total the expected number, or {@link #UNKNOWN}
    */
   void progress(CopyStep step, long done, long total);
 }

@@ -12,8 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * The row that a store carries while it is being filled: the first thing written, and the last one
- * removed, when everything else is durable and compared. Nobody may serve from a store that has it.
+ * The row that marks a store as an unfinished copy. The row is written first and removed last, after all other data is durable and has been compared. A store that has the row must not be served.
  */
 public final class CopyMark {
 
@@ -25,30 +24,37 @@ public final class CopyMark {
 
   private CopyMark() {}
 
-  /** What is being copied into this store; empty for a store that may serve. Blocks for I/O. */
+  /**
+   * Returns the description of the source being copied into this store, or empty if the store may be served. Blocks for I/O.
+   */
   public static Optional<String> of(Storage storage) {
     return of((StoreReads) storage);
   }
 
-  /** The same of what can be read. */
+  /**
+   * Like {@link #of(Storage)}, for a read-only view.
+   */
   public static Optional<String> of(StoreReads storage) {
     return storage.tables().get(TABLE, KEY).map(TableRow::value).map(Bytes::asUtf8);
   }
 
-  /** What the filler said is to be done about the mark. Blocks for I/O. */
+  /**
+   * Returns the remedy that was stored with the mark. Blocks for I/O.
+   */
   public static Optional<String> remedy(Storage storage) {
     return storage.tables().get(TABLE, REMEDY_KEY).map(TableRow::value).map(Bytes::asUtf8);
   }
 
-  /** Marks a store. Returns when that is durable. */
+  /**
+   * Marks a store and returns when the mark is durable.
+   */
   public static void set(Storage target, String whatIsCopied) {
     write(target, new Mutation.Put(TABLE, KEY, Bytes.utf8(whatIsCopied)));
   }
 
   /**
-   * Marks a store. Returns when that is durable.
-   *
-   * @param remedy what whoever finds the mark should do, a sentence or two
+   * Marks a store and returns when the mark is durable.
+   * @param remedy the action to take if the mark is found, in one or two sentences
    */
   public static void set(Storage target, String whatIsCopied, String remedy) {
     write(
@@ -57,7 +63,9 @@ public final class CopyMark {
         new Mutation.Put(TABLE, REMEDY_KEY, Bytes.utf8(remedy)));
   }
 
-  /** Lets a store serve. Returns when that, and everything written before, is durable. */
+  /**
+   * Removes the mark. Returns when the removal and all earlier writes are durable.
+   */
   public static void clear(Storage target) {
     write(target, new Mutation.Delete(TABLE, KEY), new Mutation.Delete(TABLE, REMEDY_KEY));
   }

@@ -1,6 +1,8 @@
 package io.escrowmq.spi.storage.copy;
 
-/** What a copy is busy with, in this order. */
+/**
+ * The steps of a copy, in order.
+ */
 public enum CopyStep {
   MESSAGES,
   HOLDS,

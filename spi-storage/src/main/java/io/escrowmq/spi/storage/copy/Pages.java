@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Everything of one sort in a store, read a page at a time as it is asked for. Stateless. */
+/**
+ * Streams all queues, holds, decisions or rows of a store, reading pages lazily. Stateless.
+ */
 final class Pages {
 
   private static final int PAGE = 1000;

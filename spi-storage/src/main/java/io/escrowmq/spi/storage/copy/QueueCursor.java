@@ -10,10 +10,14 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Queue;
 
-/** Walks through a queue, a page at a time. Not thread-safe. */
+/**
+ * Iterates over the messages of a queue, reading one page at a time. Not thread-safe.
+ */
 final class QueueCursor {
 
-  /** By the store time of the next message; ties by queue, so that every run is the same. */
+  /**
+   * Orders by the store time of the next message, and then by queue so that the order is deterministic.
+   */
   static final Comparator<QueueCursor> BY_TIME =
       Comparator.<QueueCursor>comparingLong(cursor -> cursor.headTimeMs)
           .thenComparing(cursor -> cursor.queue);
@@ -38,7 +42,9 @@ final class QueueCursor {
     return queue;
   }
 
-  /** True if there is a next message; then it is loaded. */
+  /**
+   * Whether there is a next message. Loads the next page if necessary.
+   */
   boolean hasNext() {
     if (loaded.isEmpty() && next < end) {
       load();

@@ -15,8 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Writes into the target in order, several batches ahead of the receipts, and checks each receipt.
- * What is written is safe once a durable write follows. Not thread-safe.
+ * Writes to the target in order, with several batches in flight, and checks each receipt. The data is durable only after a later durable write. Not thread-safe.
  */
 final class RestoreWriter {
 
@@ -37,8 +36,7 @@ final class RestoreWriter {
 
   /**
    * Adds a mutation.
-   *
-   * @param bytes about its size
+   * @param bytes the approximate size of the mutation
    */
   void add(Mutation mutation, long bytes) {
     if (batchBytes + bytes > BATCH_BYTES || batch.size() == BATCH_MUTATIONS) {
@@ -48,7 +46,9 @@ final class RestoreWriter {
     batchBytes += bytes;
   }
 
-  /** Sends what is left and waits for everything. */
+  /**
+   * Sends the remaining mutations and waits for all receipts.
+   */
   void finish() {
     send();
     awaitAll();

@@ -19,8 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Reads two stores from end to end and finds the first difference, positions and row versions
- * aside. Nothing may write to them meanwhile. One run; not thread-safe; blocks.
+ * Reads two stores completely and finds the first difference, ignoring positions and row versions. Neither store may be written during the comparison. Single-use, blocking and not thread-safe.
  */
 public final class StoreComparison {
 
@@ -32,12 +31,16 @@ public final class StoreComparison {
   private long total;
   private long done;
 
-  /** Of two stores. */
+  /**
+   * Creates a comparison of two stores.
+   */
   public StoreComparison(Storage source, Storage target, CopyListener listener) {
     this((StoreReads) source, target, listener);
   }
 
-  /** Of what can be read, for example of a snapshot. */
+  /**
+   * Creates a comparison of two read-only views, such as snapshots.
+   */
   public StoreComparison(StoreReads source, StoreReads target, CopyListener listener) {
     this.source = source;
     this.target = target;
@@ -45,9 +48,8 @@ public final class StoreComparison {
   }
 
   /**
-   * Compares.
-   *
-   * @return what both have
+   * Runs the comparison.
+   * @return the amount of data in each store
    * @throws CopyFailure naming the first difference
    */
   public CopyFigures run() {
@@ -101,7 +103,9 @@ public final class StoreComparison {
     return bytes;
   }
 
-  /** Everything but the position, which lies between the queue offset and the system flag. */
+  /**
+   * Compares all bytes except the position, which lies between the queue offset and the system flag.
+   */
   private static boolean sameBytes(Message wanted, Message found) {
     int position = MessageFormat.QUEUE_OFFSET + Long.BYTES;
     int rest = position + Long.BYTES;
@@ -154,7 +158,9 @@ public final class StoreComparison {
     }
   }
 
-  /** Compares two sequences side by side; returns how long they are. */
+  /**
+   * Compares two sequences element by element and returns their length.
+   */
   private <T> long sameAll(
       String what, Function<StoreReads, Stream<T>> sequence, BiConsumer<T, T> comparison) {
     Iterator<T> wanted = sequence.apply(source).iterator();

@@ -16,25 +16,22 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Fills an empty store with everything of another. Offsets, store times, holds with their first
- * time, decisions and rows are as they were; positions and row versions are new. Nothing else may
- * write to either store meanwhile; of one that is written to, {@link
- * io.escrowmq.spi.storage.Snapshots} are copied. One run; not thread-safe; blocks.
- *
- * <p>Messages are written in the order of their store time, across all queues, so that retention
- * meets the oldest first. That costs memory: all queues together {@link #READ_AHEAD_BYTES}, but at
- * least one message of each.
+ * Copies all data of a store into an empty store. Offsets, store times, holds with their original hold time, decisions and rows are preserved; positions and row versions are new. Neither store may have other writers; to copy a live store, use its {@link io.escrowmq.spi.storage.Snapshots}. Single-use, blocking and not thread-safe. <p>Messages are written in store time order across all queues, so that retention deletes the oldest first. The merge buffers {@link #READ_AHEAD_BYTES} for all queues together, but at least one message per queue.
  */
 public final class StoreCopy {
 
-  /** Messages read ahead. */
+  /**
+   * The total read-ahead of all queues.
+   */
   static final long READ_AHEAD_BYTES = 64L << 20;
 
   private static final long LARGEST_PAGE_BYTES = 1L << 20;
   private static final long SMALLEST_PAGE_BYTES = 512;
   private static final int PAGE_MESSAGES = 1024;
 
-  /** About what a mutation takes besides messages, keys and values. */
+  /**
+   * The approximate size of a mutation, excluding messages, keys and values.
+   */
   private static final int MUTATION_BYTES = 64;
 
   private final StoreReads source;
@@ -47,12 +44,16 @@ public final class StoreCopy {
   private long decisions;
   private long rows;
 
-  /** A copy of a store that nobody writes to. */
+  /**
+   * Creates a copy of a store that has no writers.
+   */
   public StoreCopy(Storage source, Storage target, CopyListener listener) {
     this((StoreReads) source, target, listener);
   }
 
-  /** A copy of what can be read, for example of a snapshot. */
+  /**
+   * Creates a copy of a read-only view, such as a snapshot.
+   */
   public StoreCopy(StoreReads source, Storage target, CopyListener listener) {
     this.source = source;
     this.target = target;
@@ -60,12 +61,16 @@ public final class StoreCopy {
     this.writer = new RestoreWriter(target);
   }
 
-  /** True if a store holds nothing at all. */
+  /**
+   * Whether a store is completely empty.
+   */
   public static boolean isEmpty(Storage storage) {
     return isEmpty((StoreReads) storage);
   }
 
-  /** True if there is nothing at all to read. */
+  /**
+   * Whether a read-only view is completely empty.
+   */
   public static boolean isEmpty(StoreReads storage) {
     return Pages.queues(storage).findFirst().isEmpty()
         && storage.escrow().counts().isEmpty()
@@ -74,11 +79,9 @@ public final class StoreCopy {
   }
 
   /**
-   * Marks the target (see {@link CopyMark}) and copies. The mark stays: remove it when the copy was
-   * compared.
-   *
-   * @param whatIsCopied a word for the source, for whoever finds an unfinished copy
-   * @throws CopyFailure if the target is not empty, or does not take what it is given
+   * Marks the target (see {@link CopyMark}) and copies the data. The caller must remove the mark after comparing the copy.
+   * @param whatIsCopied a description of the source, shown if the unfinished copy is found later
+   * @throws CopyFailure if the target is not empty or rejects a write
    */
   public CopyFigures run(String whatIsCopied) {
     if (!isEmpty(target)) {
@@ -95,7 +98,9 @@ public final class StoreCopy {
     return new CopyFigures(queues.size(), messages, messageBytes, holds, decisions, rows);
   }
 
-  /** Gives each queue its first offset. */
+  /**
+   * Sets the first offset of each queue and returns a cursor for each.
+   */
   private List<QueueCursor> begin() {
     List<QueueId> names = Pages.queues(source).toList();
     ReadLimits page = pageFor(names.size());
@@ -179,12 +184,16 @@ public final class StoreCopy {
     writer.finish();
   }
 
-  /** Tables that are copied. */
+  /**
+   * Returns the tables to copy.
+   */
   static List<String> tables(StoreReads storage) {
     return storage.tables().names().stream().filter(name -> !name.equals(CopyMark.TABLE)).toList();
   }
 
-  /** Positions belong to a store. */
+  /**
+   * Removes the position, which is valid only within one store.
+   */
   static HoldStatus withoutPosition(HoldStatus status) {
     return new HoldStatus(status.state(), status.queueOffset(), -1, status.decidedAtMs());
   }

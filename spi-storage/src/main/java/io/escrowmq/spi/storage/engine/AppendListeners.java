@@ -9,7 +9,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who wants to hear of new messages. Thread-safe. */
+/**
+ * A registry of append listeners. Thread-safe.
+ */
 public final class AppendListeners {
 
   private static final Logger LOG = LoggerFactory.getLogger(AppendListeners.class);
@@ -36,7 +38,9 @@ public final class AppendListeners {
     }
   }
 
-  /** Tells the listener from now on, until the registration is closed. */
+  /**
+   * Registers a listener until the registration is closed.
+   */
   public Registration add(AppendListener listener) {
     Listening listening = new Listening(listener);
     registered.add(listening);
@@ -46,7 +50,9 @@ public final class AppendListeners {
     };
   }
 
-  /** Tells everybody up to where queues can be read now. Who fails does not keep others from it. */
+  /**
+   * Notifies all listeners of the queues' new max offsets. A failing listener does not affect the others.
+   */
   public void announce(Map<QueueId, Long> grown) {
     registered.forEach(listening -> grown.forEach(listening::tell));
   }

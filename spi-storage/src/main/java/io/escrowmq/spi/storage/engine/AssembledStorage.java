@@ -17,15 +17,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An open store as its engine put it together. An engine adds how it writes and how it is closed.
- * Thread-safe if its parts are.
+ * A base class that assembles a store from an engine's components. The engine implements writing and closing. Thread-safe if the components are.
  */
 public abstract class AssembledStorage implements Storage {
 
   private final Parts parts;
   private final TimeSource time;
 
-  /** By what a store is read, looked after and copied. */
+  /**
+   * The components for reading, maintaining and backing up a store.
+   */
   public record Parts(
       MessageLog log,
       Escrow escrow,
@@ -40,9 +41,8 @@ public abstract class AssembledStorage implements Storage {
   }
 
   /**
-   * Refuses what an engine without replicas cannot do.
-   *
-   * @throws IllegalArgumentException if the writes shall be on several machines
+   * Rejects a durability that an engine without replicas cannot provide.
+   * @throws IllegalArgumentException if the durability requires replication
    */
   public static void requireLocal(String engine, Durability durability) {
     if (durability == Durability.REPLICATED) {
@@ -56,7 +56,9 @@ public abstract class AssembledStorage implements Storage {
     return Set.of(Capability.PUSH_NOTIFICATIONS);
   }
 
-  /** What files on this machine survive. */
+  /**
+   * Returns the failures that local files survive.
+   */
   @Override
   public Set<Mishap> survives(Durability durability) {
     return switch (durability) {

@@ -12,25 +12,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges the preconditions of a batch, all against the store as it was before it. Stateless. */
+/**
+ * Evaluates the preconditions of a batch against the state of the store before the batch. Stateless.
+ */
 public final class Preconditions {
 
   private Preconditions() {}
 
-  /** What they ask about. */
+  /**
+   * The store state that preconditions read.
+   */
   public interface Known {
 
-    /** The row, if there is one. Values are asked for in the table of leases only. */
+    /**
+     * Returns the row, if it exists. The value is needed only for the lease table.
+     */
     Optional<TableRow> row(String table, Bytes key);
 
-    /** What is known of a hold id. A decision that the store has forgotten is unknown. */
+    /**
+     * Returns the status of a hold id. A decision beyond the decision retention is unknown.
+     */
     HoldStatus status(HoldId id);
   }
 
   /**
-   * Judges a batch.
-   *
-   * @return empty if all hold true, else the outcomes of the rejected batch, one per mutation
+   * Evaluates a batch's preconditions.
+   * @return empty if all preconditions hold; otherwise the outcomes of the rejected batch, one per mutation
    * @throws StorageException.Fenced if a lease was lost
    */
   public static Optional<List<Outcome>> judge(List<Mutation> mutations, Known store) {

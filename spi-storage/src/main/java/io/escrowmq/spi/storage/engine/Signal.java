@@ -6,23 +6,21 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one thread sleep until others have something for it. Raising it is cheap while it runs.
- *
- * <p>Both sides write and then read what the other wrote: the fences keep each write before its
- * read. Without them a processor may do the read first, and the sleeper misses what it waits for.
+ * Lets one thread park until other threads have work for it. Raising the signal is cheap while that thread is running. <p>Each side writes and then reads the other side's write; the fences keep each write before the following read. Without the fences, a processor could reorder the read first, and the waiter could miss its wake-up.
  */
 public final class Signal {
 
   private volatile @Nullable Thread sleeper;
 
-  /** Wakes the sleeper, if there is one. Call after writing what it waits for. */
+  /**
+   * Wakes the waiter, if there is one. Call this method after making the waiter's condition true.
+   */
   public void raise() {
     raiseUnless(() -> false);
   }
 
   /**
-   * Wakes the sleeper unless somebody else is about to do so anyway. Who answers true must raise
-   * the signal after it stops answering true.
+   * Wakes the waiter unless another thread is about to do so. A thread that makes the supplier return true must raise the signal after the supplier stops returning true.
    */
   public void raiseUnless(BooleanSupplier raisedSoon) {
     VarHandle.fullFence();
@@ -32,7 +30,9 @@ public final class Signal {
     }
   }
 
-  /** Sleeps until the condition holds. One thread only. */
+  /**
+   * Parks until the condition holds. Only one thread may wait.
+   */
   public void await(BooleanSupplier condition) {
     sleeper = Thread.currentThread();
     VarHandle.fullFence();
@@ -42,7 +42,9 @@ public final class Signal {
     sleeper = null;
   }
 
-  /** Sleeps until the condition holds or the time is over. One thread only. */
+  /**
+   * Parks once, for at most the timeout, unless the condition already holds. May return early. Only one thread may wait.
+   */
   public void await(BooleanSupplier condition, long timeoutNanos) {
     sleeper = Thread.currentThread();
     VarHandle.fullFence();

@@ -5,7 +5,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends of threads that were told to stop. Stateless. */
+/**
+ * Waits for the termination of threads that were asked to stop. Stateless.
+ */
 public final class Threads {
 
   private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
@@ -13,7 +15,9 @@ public final class Threads {
 
   private Threads() {}
 
-  /** Returns when the thread has ended, even if the caller is interrupted meanwhile. */
+  /**
+   * Waits until the thread has terminated, even if the caller is interrupted.
+   */
   public static void awaitEnd(Thread thread) {
     boolean interrupted = false;
     while (thread.isAlive()) {
@@ -29,9 +33,8 @@ public final class Threads {
   }
 
   /**
-   * Waits a minute for a worker that was shut down.
-   *
-   * @param what it does, for the log
+   * Waits up to one minute for an executor that was shut down.
+   * @param what a description of the executor, for the log
    */
   public static void awaitEnd(ExecutorService worker, String what) {
     try {

@@ -1,7 +1,5 @@
 /**
- * What engines have in common, for them to use: a store put together from its parts ({@link
- * io.escrowmq.spi.storage.engine.AssembledStorage}), those who hear of new messages, and threads
- * that wait for work. No engine needs any of it.
+ * Optional building blocks for engines: a base class for stores ({@link io.escrowmq.spi.storage.engine.AssembledStorage}), a registry of append listeners, and support for worker threads.
  */
 @NullMarked
 package io.escrowmq.spi.storage.engine;
