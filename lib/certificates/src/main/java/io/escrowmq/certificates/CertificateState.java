@@ -6,31 +6,35 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a port shows to those who connect.
- *
- * @param port what it is for
- * @param file with the certificate
- * @param ends when clients stop accepting it
- * @param problem why the files as they are now are not in use; empty if they are
- * @param warning what somebody has to do something about; empty if all is well
+ * The state of the certificate that a port presents.
+ * @param port the purpose of the port
+ * @param file the file that contains the certificate
+ * @param ends the certificate's expiry time
+ * @param problem the reason why the current files are not in use; empty if they are
+ * @param warning a problem that requires action; empty if there is none
  */
 public record CertificateState(
     String port, String file, Instant ends, Optional<String> problem, Optional<String> warning) {
 
-  /** What helps in every case. */
+  /**
+   * The remedy for every warning.
+   */
   public static final String REMEDY =
-      "Put a new certificate and its key in place of the old ones: it is in use within seconds.";
+      "Replace the certificate and its key with new ones: they are in use within seconds.";
 
-  /** Programs that renew certificates have done it by then. */
+  /**
+   * The warning period before expiry. Automatic renewal has normally happened by then.
+   */
   private static final Duration SOON = Duration.ofDays(14);
 
-  /** Of a short life, this part. */
+  /**
+   * For a short-lived certificate, the warning period is its lifetime divided by this number.
+   */
   private static final int LAST_PART = 4;
 
   /**
-   * Judges a certificate.
-   *
-   * @param problem why the files as they are now are not in use
+   * Evaluates a certificate.
+   * @param problem the reason why the current files are not in use
    */
   public static CertificateState of(
       String port, String file, X509Certificate shown, Optional<String> problem, Instant now) {

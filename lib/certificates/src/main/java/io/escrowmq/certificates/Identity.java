@@ -26,9 +26,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * By which a server is known: a certificate and its key.
- *
- * @param chain its own certificate, and those between it and the authority
+ * A server's identity: a certificate and its private key.
+ * @param chain the server's own certificate, followed by the intermediate certificates
  */
 public record Identity(PrivateKey key, List<X509Certificate> chain) {
 
@@ -44,9 +43,8 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /**
-   * Reads the content of two PEM files, which may be one and the same.
-   *
-   * @throws GeneralSecurityException if the key is not of the certificate, or one cannot be read
+   * Reads the content of two PEM files, which may be the same file.
+   * @throws GeneralSecurityException if the key does not match the certificate, or either cannot be read
    */
   public static Identity of(byte[] certificate, byte[] key) throws GeneralSecurityException {
     List<X509Certificate> chain = certificates(certificate);
@@ -63,8 +61,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /**
-   * The certificates of a file, at least one.
-   *
+   * Returns the certificates in a file, at least one.
    * @throws GeneralSecurityException if there is none, or one is damaged
    */
   public static List<X509Certificate> certificates(byte[] content) throws GeneralSecurityException {
@@ -94,15 +91,13 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     try {
       return Base64.getMimeDecoder().decode(block.group(1));
     } catch (IllegalArgumentException e) {
-      throw new GeneralSecurityException("a block of the file is not whole", e);
+      throw new GeneralSecurityException("a PEM block of the file is incomplete", e);
     }
   }
 
   /**
-   * Refuses a key that is of another certificate: while files are being replaced, one of them may
-   * be new and the other old.
-   *
-   * @throws GeneralSecurityException if it is
+   * Rejects a key that belongs to a different certificate. While the files are being replaced, one may be new and the other old.
+   * @throws GeneralSecurityException if the key does not match
    */
   public static void requirePair(PrivateKey key, PublicKey open) throws GeneralSecurityException {
     boolean pair =
@@ -127,9 +122,8 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /**
-   * Refuses a certificate that these authorities did not sign, or that has ended.
-   *
-   * @throws GeneralSecurityException if those who know only them would refuse it
+   * Rejects a certificate that these authorities did not sign, or that has expired.
+   * @throws GeneralSecurityException if a peer that trusts only these authorities would reject the certificate
    */
   public void requireSignedBy(List<X509Certificate> authorities)
       throws IOException, GeneralSecurityException {
@@ -141,7 +135,9 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  /** Trusts what these certificates have signed, and nothing else. */
+  /**
+   * Returns a trust manager that trusts only certificates signed by the given authorities.
+   */
   public static X509ExtendedTrustManager judge(Collection<? extends Certificate> authorities)
       throws IOException, GeneralSecurityException {
     KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -157,6 +153,6 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
         return known;
       }
     }
-    throw new IllegalStateException("every JDK can check X.509 certificates");
+    throw new IllegalStateException("this Java runtime has no X.509 trust manager");
   }
 }

@@ -13,16 +13,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a server makes of certificates, keys and authorities in files, made anew when their content
- * changes. Content that cannot be used, a key without its certificate for example because only one
- * of the files has been replaced yet, leaves what there was. Symbolic links are followed each time.
- * Thread-safe.
- *
- * @param <T> what is made of the files
+ * A value built from files with certificates, keys and authorities, and rebuilt when their content changes. If the new content is unusable, for example a key without its certificate because only one file has been replaced so far, the previous value stays in use. Symbolic links are followed on every read. Thread-safe.
+ * @param <T> the type of the value built from the files
  */
 public final class RenewedFiles<T> {
 
-  /** Longer files are no certificates. */
+  /**
+   * The maximum file size. A larger file cannot be a certificate or key.
+   */
   private static final long LONGEST_BYTES = 1 << 20;
 
   private final List<Path> files;
@@ -31,33 +29,41 @@ public final class RenewedFiles<T> {
   private volatile T current;
   private volatile String problem = "";
 
-  /** Makes something of the content of the files, in their order. */
+  /**
+   * Builds the value from the contents of the files, in their order.
+   */
   @FunctionalInterface
   public interface Use<T> {
     /**
-     * Makes it.
-     *
-     * @throws GeneralSecurityException if the content cannot be used; so do the others
-     * @throws IllegalArgumentException likewise
+     * Builds the value.
+     * @throws GeneralSecurityException if the content is unusable; the other exceptions mean the same
+     * @throws IllegalArgumentException if the content is unusable
      */
     T of(List<byte[]> contents) throws IOException, GeneralSecurityException;
   }
 
-  /** What a look at the files found. */
+  /**
+   * The result of checking the files.
+   */
   public enum Outcome {
-    /** Nothing that was not known before. */
+    /**
+     * Nothing has changed since the last check.
+     */
     SAME,
-    /** New content, which is in use now. */
+    /**
+     * The content has changed, and the new content is in use.
+     */
     RENEWED,
-    /** New content that cannot be used: {@link RenewedFiles#problem} says why. */
+    /**
+     * The content has changed and is unusable. {@link RenewedFiles#problem} gives the reason.
+     */
     REFUSED
   }
 
   /**
-   * Reads the files; blocks.
-   *
-   * @throws GeneralSecurityException if they cannot be used; the message says why
-   * @throws IOException likewise
+   * Reads the files. Blocks.
+   * @throws GeneralSecurityException if their content is unusable; the message gives the reason
+   * @throws IOException if they cannot be read
    */
   public RenewedFiles(List<Path> files, Use<T> use) throws IOException, GeneralSecurityException {
     this.files = List.copyOf(files);
@@ -66,17 +72,23 @@ public final class RenewedFiles<T> {
     this.current = use.of(used);
   }
 
-  /** For connections that begin now. */
+  /**
+   * Returns the value for new connections.
+   */
   public T current() {
     return current;
   }
 
-  /** Why the files as they are now are not in use; empty if they are. */
+  /**
+   * Returns the reason why the current files are not in use, or empty if they are.
+   */
   public Optional<String> problem() {
     return Optional.of(problem).filter(text -> !text.isEmpty());
   }
 
-  /** Looks whether the files changed; blocks. The same problem is told once. */
+  /**
+   * Checks whether the files have changed. Blocks. The same problem is reported only once.
+   */
   public synchronized Outcome refresh() {
     String before = problem;
     try {

@@ -6,9 +6,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * An identity among equals, who know each other by an authority.
- *
- * @param authorities whom this one believes
+ * An identity among peers that authenticate each other through a common authority.
+ * @param authorities the authorities that this peer trusts
  */
 public record Vouched(Identity identity, List<X509Certificate> authorities) {
 
@@ -17,9 +16,7 @@ public record Vouched(Identity identity, List<X509Certificate> authorities) {
   }
 
   /**
-   * Reads it from a certificate, its key and the authorities. A renewed certificate that they did
-   * not sign is refused, because it would cut its owner off; at the first reading the others say
-   * so. For one {@link RenewedFiles}.
+   * Reads the identity from a certificate, its key and the authorities. A renewed certificate that the authorities did not sign is rejected, because it would cut its owner off from its peers; on the first read, the peers report that problem instead. Use one reader per {@link RenewedFiles}.
    */
   public static final class Reader implements RenewedFiles.Use<Vouched> {
 

@@ -1,7 +1,5 @@
 /**
- * Certificates and keys in files that an operator, certbot or Kubernetes replaces while a server
- * runs. Every port that has a certificate reads it through {@code RenewedFiles}; what a file holds
- * is an {@code Identity}.
+ * Certificates and keys in files that an operator, certbot or Kubernetes replaces while a server runs. Every port with a certificate reads it through {@link RenewedFiles}. An {@link Identity} is the content of such files.
  */
 @NullMarked
 package io.escrowmq.certificates;

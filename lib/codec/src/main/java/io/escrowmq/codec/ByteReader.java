@@ -15,11 +15,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads what {@link ByteWriter} wrote, and believes no length. Every method throws {@link
- * IllegalArgumentException} for bytes that are cut off or make no sense. Not thread-safe.
+ * Reads the encoding of {@link ByteWriter}, and validates every length. Every method throws {@link IllegalArgumentException} for truncated or malformed input. Not thread-safe.
  */
 public final class ByteReader {
-  /** Most items of all lists together: a few bytes must not ask for much memory. */
+  /**
+   * The maximum number of items in all lists together, so that a small input cannot cause a large allocation.
+   */
   private static final int MOST_ITEMS = 300_000;
 
   private static final byte[] EMPTY = {};
@@ -92,7 +93,9 @@ public final class ByteReader {
     throw malformed("a number has no end");
   }
 
-  /** A number within these bounds, which are included. */
+  /**
+   * Reads a number within the given inclusive bounds.
+   */
   public int between(int least, int most) {
     long value = number();
     if (value < least || value > most) {
@@ -101,7 +104,9 @@ public final class ByteReader {
     return (int) value;
   }
 
-  /** A number that is not negative. */
+  /**
+   * Reads a non-negative number.
+   */
   public int count() {
     return between(0, Integer.MAX_VALUE);
   }
@@ -114,13 +119,17 @@ public final class ByteReader {
     return raw(count());
   }
 
-  /** So many bytes. */
+  /**
+   * Reads the given number of bytes.
+   */
   public byte[] raw(int length) {
     at += announced(length);
     return length == 0 ? EMPTY : Arrays.copyOfRange(in, at - length, at);
   }
 
-  /** All that is left. */
+  /**
+   * Reads all remaining bytes.
+   */
   public byte[] rest() {
     return raw(remaining());
   }
@@ -216,7 +225,9 @@ public final class ByteReader {
     return list(int32(), each);
   }
 
-  /** Reads the number of the format, with which a row begins. */
+  /**
+   * Reads and checks the format version at the start of a row.
+   */
   public ByteReader version(int known) {
     long version = number();
     if (version != known) {

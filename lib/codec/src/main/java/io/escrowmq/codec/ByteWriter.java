@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Writes numbers, texts and lists as {@link ByteReader} reads them. Not thread-safe. */
+/**
+ * Writes numbers, strings and lists in the encoding that {@link ByteReader} reads. Not thread-safe.
+ */
 public final class ByteWriter {
   private static final int MAX_UINT16 = 0xFFFF;
 
@@ -25,7 +27,9 @@ public final class ByteWriter {
     bytes = new byte[expectedBytes];
   }
 
-  /** Seven bits a byte, the lowest first, with the sign in the lowest bit. */
+  /**
+   * Writes a zigzag varint: seven bits per byte, least significant first, with the sign in the lowest bit.
+   */
   public ByteWriter number(long value) {
     return varint((value << 1) ^ (value >> 63));
   }
@@ -46,12 +50,16 @@ public final class ByteWriter {
     return number(value ? 1 : 0);
   }
 
-  /** Their number, then the bytes. */
+  /**
+   * Writes the length, then the bytes.
+   */
   public ByteWriter bytes(byte[] value) {
     return number(value.length).raw(value);
   }
 
-  /** Only the bytes. */
+  /**
+   * Writes the bytes without a length.
+   */
   public ByteWriter raw(byte[] value) {
     room(value.length);
     System.arraycopy(value, 0, bytes, size, value.length);
@@ -63,7 +71,9 @@ public final class ByteWriter {
     return value.isEmpty() ? number(0) : bytes(value.getBytes(UTF_8));
   }
 
-  /** Their number, then each. */
+  /**
+   * Writes the item count, then each item.
+   */
   public <T> ByteWriter list(Collection<T> items, BiConsumer<T, ByteWriter> each) {
     number(items.size());
     items.forEach(item -> each.accept(item, this));
@@ -74,13 +84,17 @@ public final class ByteWriter {
     return list(items, (item, out) -> out.text(item));
   }
 
-  /** As a list of names and numbers, in the order of the names. */
+  /**
+   * Writes a list of name-number pairs, in name order.
+   */
   public ByteWriter numbers(Map<String, Long> named) {
     return list(
         new TreeMap<>(named).entrySet(), (it, out) -> out.text(it.getKey()).number(it.getValue()));
   }
 
-  /** As a list of none or one. */
+  /**
+   * Writes a list of zero or one items.
+   */
   public <T> ByteWriter optional(Optional<T> item, BiConsumer<T, ByteWriter> write) {
     return list(item.map(List::of).orElse(List.of()), write);
   }
@@ -151,7 +165,9 @@ public final class ByteWriter {
     return this;
   }
 
-  /** How many bytes are written. */
+  /**
+   * Returns the number of bytes written.
+   */
   public int size() {
     return size;
   }

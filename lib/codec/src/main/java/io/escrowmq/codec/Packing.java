@@ -9,19 +9,21 @@ import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
 
 /**
- * Ways in which clients pack bytes: those of gRPC with gzip, those of the remoting protocol with
- * zlib. A few bytes can become gigabytes, so the length is found out first, which takes no memory,
- * and then as much is unpacked.
+ * The compression formats of clients: gzip for gRPC, zlib for the remoting protocol. A few bytes can expand to gigabytes, so the decompressed length is determined first, in constant memory, and only that many bytes are then decompressed.
  */
 public enum Packing {
-  /** What gzip makes. */
+  /**
+   * The gzip format.
+   */
   GZIP {
     @Override
     InputStream open(InputStream packed) throws IOException {
       return new GZIPInputStream(packed);
     }
   },
-  /** What zlib makes. */
+  /**
+   * The zlib format.
+   */
   ZLIB {
     @Override
     InputStream open(InputStream packed) {
@@ -63,7 +65,9 @@ public enum Packing {
 
   abstract InputStream open(InputStream packed) throws IOException;
 
-  /** The plain bytes, one after the other. */
+  /**
+   * Opens a stream of the decompressed bytes.
+   */
   public final InputStream open(ByteBuffer packed) throws IOException {
     return open(new BufferInputStream(packed.duplicate()));
   }
@@ -76,9 +80,8 @@ public enum Packing {
   }
 
   /**
-   * How many plain bytes there are; anything above {@code most} if there are more than that.
-   *
-   * @throws IOException if it was not packed in this way
+   * Returns the decompressed length, or some value above {@code most} if the length exceeds that limit.
+   * @throws IOException if the input is not in this format
    */
   public final long length(ByteBuffer packed, long most) throws IOException {
     long length = 0;
@@ -92,15 +95,14 @@ public enum Packing {
   }
 
   /**
-   * The plain bytes.
-   *
-   * @param length as found out before
+   * Returns the decompressed bytes.
+   * @param length the decompressed length, as determined before
    */
   public final byte[] unpack(ByteBuffer packed, int length) throws IOException {
     byte[] plain = new byte[length];
     try (InputStream in = open(packed)) {
       if (in.readNBytes(plain, 0, length) < length) {
-        throw new EOFException("it ends before its " + length + " bytes");
+        throw new EOFException("the decompressed data is shorter than " + length + " bytes");
       }
     }
     return plain;

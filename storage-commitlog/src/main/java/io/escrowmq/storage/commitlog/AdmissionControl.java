@@ -7,7 +7,9 @@ import io.escrowmq.storage.commitlog.log.LogOutput;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Whether writes are accepted now, and if not, why. Thread-safe. */
+/**
+ * Decides whether writes are currently accepted, and gives the reason if they are not. Thread-safe.
+ */
 final class AdmissionControl {
 
   private final DiskPressure pressure;
@@ -22,7 +24,9 @@ final class AdmissionControl {
     this.output = output;
   }
 
-  /** Returns if a write may be tried, and throws why not. */
+  /**
+   * Returns normally if a write may be attempted; otherwise throws the reason.
+   */
   void check() {
     checkOpen();
     Optional<StorageException> reason = output.refusal().or(this::full);
@@ -31,7 +35,9 @@ final class AdmissionControl {
     }
   }
 
-  /** Like {@link #check()}, but for writes that go on when the disk is full. */
+  /**
+   * Like {@link #check()}, but for writes that are still accepted when the disk is full.
+   */
   void checkWritable() {
     checkOpen();
     Optional<StorageException> failure = output.refusal();
@@ -54,36 +60,46 @@ final class AdmissionControl {
     return closed;
   }
 
-  /** The log cannot grow now. */
+  /**
+   * Records that the log currently cannot grow.
+   */
   void waitForRoom(Optional<StorageException> reason) {
     waitingForRoom = true;
     noRoom = reason.orElse(null);
   }
 
-  /** The log can grow again. */
+  /**
+   * Records that the log can grow again.
+   */
   void roomAgain() {
     waitingForRoom = false;
     noRoom = null;
   }
 
   /**
-   * Whether checkpoints keep up. Without room for them memory would grow, so messages are refused.
+   * Records whether checkpoints keep up. Without disk space for checkpoints, memory use would grow, so messages are rejected.
    */
   void noteCheckpoint(boolean keepsUp) {
     checkpointOverdue = !keepsUp;
   }
 
-  /** True while the log cannot grow, or could not when that was last tried. */
+  /**
+   * Returns whether the log cannot grow, or could not at the last attempt.
+   */
   boolean isImpeded() {
     return waitingForRoom || noRoom != null;
   }
 
-  /** Something changed: it is worth trying again. */
+  /**
+   * Allows another attempt to grow the log, because the situation may have changed.
+   */
   void retry() {
     waitingForRoom = false;
   }
 
-  /** True while the next batch cannot be taken. */
+  /**
+   * Returns whether the next batch must wait for space.
+   */
   boolean isWaitingForRoom() {
     return waitingForRoom;
   }
@@ -96,7 +112,9 @@ final class AdmissionControl {
             .health(output.refusal(), full(), pressure.level() != DiskPressure.Level.NORMAL);
   }
 
-  /** Why messages are refused for want of room, if they are; whoever leads. */
+  /**
+   * Returns the reason why messages are rejected for lack of space, if they are, regardless of leadership.
+   */
   Optional<StorageException> full() {
     if (noRoom != null) {
       return Optional.ofNullable(noRoom);

@@ -14,8 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A replicated store's: the leader writes what is forgotten into the log, as trims of the queues
- * and one record of its own; every member then deletes its own files.
+ * The cleaner of a replicated store. The leader writes the expiry to the log, as queue trims and one expiry record; every member then deletes its own files.
  */
 final class AgreedForgetting implements Forgetting {
 

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads of held messages. Thread-safe. */
+/**
+ * Reads held messages. Thread-safe.
+ */
 record CommitLogEscrow(Holds holds, RecordReader records, AdmissionControl admission)
     implements Escrow {
 
@@ -47,7 +49,8 @@ record CommitLogEscrow(Holds holds, RecordReader records, AdmissionControl admis
 
   @Override
   public HoldStatus status(HoldId id) {
-    // Twice, because between the two look-ups the hold may be decided, or its id held again.
+    // Tries twice, because between the two lookups the hold may be decided, or its id may be held
+    // again.
     for (int i = 0; i < 2; i++) {
       if (holds.find(id).isPresent()) {
         return HoldStatus.HELD;
@@ -70,7 +73,9 @@ record CommitLogEscrow(Holds holds, RecordReader records, AdmissionControl admis
     return holds.scan(kind, after, limit);
   }
 
-  /** The views have a hash of each key: only what has the right one is read. */
+  /**
+   * The views store a hash of each key, so only messages with a matching hash are read from the log.
+   */
   @Override
   public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int look) {
     Map<String, Long> hashes = new HashMap<>();

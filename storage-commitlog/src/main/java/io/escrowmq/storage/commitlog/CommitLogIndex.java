@@ -16,7 +16,9 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
-/** Look-ups by key. Every candidate is compared with the message itself. Thread-safe. */
+/**
+ * Looks up messages by key. Every candidate is verified against the message itself. Thread-safe.
+ */
 record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) implements MessageIndex {
 
   @Override
@@ -37,9 +39,8 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   }
 
   /**
-   * Finds more messages than a page takes, if there are so many.
-   *
-   * @param candidates the positions that a row with this position stands for
+   * Collects matches until there is at least one more than the page limit, or none is left.
+   * @param candidates maps the position in an index row to the positions that the row covers
    */
   private NavigableMap<KeyIndex.Place, Message> search(
       Query query, long hash, LongFunction<List<Long>> candidates) {
@@ -62,14 +63,16 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
     return found;
   }
 
-  /** Reads records, not queues: the first messages of a series may have left theirs. */
+  /**
+   * Reads log records rather than queues, because the first messages of a series may already be trimmed from their queues.
+   */
   private List<Long> inSeries(Query query, long first) {
     List<Long> positions = new ArrayList<>();
     Optional<Message> leader = Optional.empty();
     long position = first;
     for (int i = 0; i < Series.MOST; i++) {
       OptionalLong next = records.behindAppend(position);
-      // Empty if it is damaged, which must not hide those behind it.
+      // Empty if the record is damaged; that must not hide the following records.
       Optional<Message> one = next.isPresent() ? appended(position) : Optional.empty();
       leader = leader.isPresent() ? leader : one;
       if (next.isEmpty() || (one.isPresent() && !belongs(one.get(), leader.orElseThrow(), query))) {

@@ -18,7 +18,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Care of an open store. Thread-safe. */
+/**
+ * The maintenance operations of an open store. Thread-safe.
+ */
 record CommitLogMaintenance(
     RecoveredLog files,
     EngineThread thread,
@@ -54,7 +56,9 @@ record CommitLogMaintenance(
     return Optional.of(retention.clock());
   }
 
-  /** Does something while no segment is deleted. */
+  /**
+   * Runs the work while no segment can be deleted.
+   */
   <T> T withoutRetention(FileWork<T> work) throws IOException {
     admission.checkOpen();
     synchronized (retention) {
@@ -62,7 +66,9 @@ record CommitLogMaintenance(
     }
   }
 
-  /** {@link #retain()} in the background: a failure is logged and tried again next time. */
+  /**
+   * Runs {@link #retain()} as a background task: a failure is logged, and the next run retries.
+   */
   void retainQuietly() {
     try {
       if (thread.device().failure().isEmpty()) {
@@ -71,7 +77,7 @@ record CommitLogMaintenance(
     } catch (StorageException.Closed e) {
       LOG.debug("retention stopped: the store is closing");
     } catch (RuntimeException e) {
-      LOG.warn("retention failed, it will be tried again", e);
+      LOG.warn("retention failed and will be retried", e);
     }
   }
 

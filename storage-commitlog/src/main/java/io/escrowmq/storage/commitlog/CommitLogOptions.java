@@ -7,7 +7,9 @@ import io.escrowmq.storage.commitlog.log.DiskPressure;
 import java.util.List;
 import java.util.Map;
 
-/** The engine's own settings, as their options describe them. */
+/**
+ * The engine's own settings; the options below describe them.
+ */
 record CommitLogOptions(
     int ringBytes,
     long segmentBytes,
@@ -20,7 +22,7 @@ record CommitLogOptions(
 
   private static final long MIB = 1024 * 1024;
   private static final StorageOption SEGMENT =
-      StorageOption.size("segment-bytes", 256 * MIB, "Largest size of a segment file.");
+      StorageOption.size("segment-bytes", 256 * MIB, "Maximum size of a segment file.");
   private static final StorageOption FIRST_SEGMENT =
       StorageOption.size(
           "first-segment-bytes",
@@ -30,26 +32,28 @@ record CommitLogOptions(
       StorageOption.size(
           "ring-bytes",
           64 * MIB,
-          "Memory for writes on their way to the disk; a power of two, 1 MB to 1 GB.");
+          "Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB.");
   private static final StorageOption GROUP =
-      StorageOption.size("group-bytes", MIB, "Most bytes written before one sync.");
+      StorageOption.size("group-bytes", MIB, "Maximum number of bytes written before one sync.");
   private static final StorageOption CHECKPOINT_LOG =
       StorageOption.size(
           "checkpoint-log-bytes",
           256 * MIB,
-          "Most bytes of log between two checkpoints: limits the work of a restart.");
+          "Maximum number of log bytes between two checkpoints; limits the work of a restart.");
   private static final StorageOption CHECKPOINT_INTERVAL =
       StorageOption.number(
           "checkpoint-interval-ms",
           60_000,
-          "Longest time between two checkpoints while something changes, milliseconds.");
+          "Maximum time between two checkpoints while the store changes, in milliseconds.");
   private static final StorageOption DISK_REFUSE =
       StorageOption.number(
           "disk-refuse-segment-percent",
           90,
-          "Disk use in percent at which sends are refused; reads, decisions and offsets go on.");
+          "Disk use in percent at which sends are refused; reads, decisions and offset" + " commits continue.");
 
-  /** In the order of the reference page. */
+  /**
+   * All options, in the order of the reference page.
+   */
   static final List<StorageOption> ALL =
       List.of(
           SEGMENT,
@@ -63,7 +67,9 @@ record CommitLogOptions(
           DISK_REFUSE,
           FileStoreOptions.DISK_READ_ONLY);
 
-  /** Reads a store's options; an unknown key or impossible value is an illegal argument. */
+  /**
+   * Parses a store's options. An unknown key or an invalid value is an illegal argument.
+   */
   static CommitLogOptions of(Map<String, String> options) {
     OptionReader reader = new OptionReader("commitlog", options);
     long segmentBytes = reader.number(SEGMENT, 64 * 1024, 4096 * MIB);

@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads of visible messages. Thread-safe. Blocks for I/O, by page faults too. */
+/**
+ * Reads visible messages. Thread-safe. Blocks for I/O, including page faults.
+ */
 record CommitLogReader(
     Queues queues, RecordReader records, AppendListeners listeners, AdmissionControl admission)
     implements MessageLog {
@@ -119,7 +121,9 @@ record CommitLogReader(
     }
   }
 
-  /** Adds the messages from the offset on, until one that retention took meanwhile. */
+  /**
+   * Adds the messages from the offset on, and stops at a message that retention has deleted meanwhile.
+   */
   private void add(QueueState queue, long offset, List<IndexEntry> entries, List<Message> to) {
     long[] positions = new long[entries.size()];
     byte[][] bytes = new byte[entries.size()][];
@@ -148,7 +152,9 @@ record CommitLogReader(
     return Message.wrap(record);
   }
 
-  /** The stamped message; empty if retention took it meanwhile. */
+  /**
+   * Returns the stamped message, or empty if retention has deleted it meanwhile.
+   */
   private Optional<Message> message(QueueState queue, long offset, IndexEntry found) {
     IndexEntry entry = found;
     for (int i = 0; i < TRIES; i++) {
@@ -160,7 +166,7 @@ record CommitLogReader(
       if (offset < bounds(queue.id()).min()) {
         return Optional.empty();
       }
-      // Looked up anew: the queue as it was known may have left memory since.
+      // Looks the queue up again, because its cached state may have been evicted.
       entry = queues.find(queue.id()).flatMap(now -> queues.entry(now, offset)).orElse(entry);
     }
     admission.checkOpen();

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * Copies of an open store: the views as of their last checkpoint, and the log from its beginning to
- * what was answered last. Opening one replays what lies between, as after a crash. No thread of the
- * engine waits for it, only the retention.
+ * Takes snapshots of an open store: the views as of their last checkpoint, and the log up to the last acknowledged batch. Opening a snapshot replays the difference, as after a crash. A snapshot blocks only retention, and no engine thread.
  */
 record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMaintenance maintenance)
     implements Snapshots.OfFiles {
@@ -19,8 +17,8 @@ record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMain
   @Override
   public Set<Path> write(Path directory) throws IOException {
     return maintenance.withoutRetention(() -> {
-      // First the views: a log that goes on behind them is replayed, one that ends before is
-      // damage.
+      // The views are copied first: a log that extends beyond them is replayed, whereas a shorter
+      // log is corruption.
       files.views().store().linkFiles(directory.resolve(RecoveredLog.VIEWS));
       long end = thread.committer().applied();
       sync(end);
@@ -30,7 +28,9 @@ record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMain
     });
   }
 
-  /** Receipts of writes that asked for less come before the sync. */
+  /**
+   * Syncs the log up to the position, because writes with weaker durability are acknowledged before their sync.
+   */
   private void sync(long end) {
     LogDevice device = thread.device();
     if (device.durable() < end) {

@@ -19,7 +19,9 @@ final class CommitLogStorage extends AssembledStorage {
     this.engine = engine;
   }
 
-  /** Opens a store as {@link io.escrowmq.spi.storage.StorageProvider#open} says. */
+  /**
+   * Opens a store as specified by {@link io.escrowmq.spi.storage.StorageProvider#open}.
+   */
   static CommitLogStorage open(StorageSettings settings, StorageContext context) {
     requireLocal("commitlog", settings.durability());
     return new CommitLogStorage(Engine.open(settings, context, Engine.Kind.SINGLE), context);

@@ -8,7 +8,9 @@ import io.escrowmq.spi.storage.StorageSettings;
 import java.nio.file.Files;
 import java.util.List;
 
-/** The engine under the id {@code commitlog}. */
+/**
+ * Provides the storage engine with the id {@code commitlog}.
+ */
 public final class CommitLogStorageProvider implements StorageProvider {
 
   public static final String ID = "commitlog";

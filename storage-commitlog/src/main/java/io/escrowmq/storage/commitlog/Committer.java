@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Applies decided batches to the views and gives their receipts, in log order, as soon as their
- * bytes are as safe as was asked for. Its caller is the one engine thread.
+ * Applies sequenced batches to the views and completes their receipts, in log order, as soon as the batches have the requested durability. Confined to the engine thread.
  */
 final class Committer {
 
@@ -39,7 +38,9 @@ final class Committer {
     this.agreed = views.lastCheckpoint().agreed();
   }
 
-  /** Where the frames go that it waits for. */
+  /**
+   * Returns the output whose progress this committer waits for.
+   */
   LogOutput output() {
     return output;
   }
@@ -48,22 +49,30 @@ final class Committer {
     waiting.add(pending);
   }
 
-  /** End of the log that the views reflect. */
+  /**
+   * Returns the log position up to which the views are up to date.
+   */
   long applied() {
     return applied;
   }
 
-  /** The last agreed entry that the views reflect, if others decide too. */
+  /**
+   * Returns the last replicated entry that the views reflect, in a replicated store.
+   */
   Views.Agreed agreed() {
     return agreed;
   }
 
-  /** The views reflect everything up to this entry. */
+  /**
+   * Records that the views reflect all entries up to this one.
+   */
   void noteAgreed(Views.Agreed entry) {
     agreed = entry;
   }
 
-  /** Frames that others decided were brought to the views. Nothing may wait. */
+  /**
+   * Records that frames from another member were applied to the views. No batch may be pending.
+   */
   void replayed(long end, Map<QueueId, Long> grown) {
     applied = end;
     if (!grown.isEmpty()) {
@@ -71,7 +80,9 @@ final class Committer {
     }
   }
 
-  /** Whatever was decided after the log position will not happen. */
+  /**
+   * Fails and removes the pending batches that end after the log position; they will never take effect.
+   */
   void dropAfter(long position, StorageException why) {
     Pending last = waiting.peekLast();
     while (last != null && last.end() > position) {
@@ -80,12 +91,16 @@ final class Committer {
     }
   }
 
-  /** Answers everything that waits, which may still happen. */
+  /**
+   * Fails the receipts of all pending batches, although the batches may still take effect.
+   */
   void answerUnknown(StorageException why) {
     waiting.forEach(pending -> pending.fail(why));
   }
 
-  /** Batches answered so far. */
+  /**
+   * Returns the number of batches completed so far.
+   */
   long batches() {
     return batches.get();
   }
@@ -94,13 +109,17 @@ final class Committer {
     return waiting.isEmpty();
   }
 
-  /** True if something can be answered now. */
+  /**
+   * Returns whether a pending batch can be completed.
+   */
   boolean hasWork() {
     Pending first = waiting.peek();
     return first != null && (isSafe(first) || output.failure().isPresent());
   }
 
-  /** Applies and answers what is safe; false if there was nothing. */
+  /**
+   * Applies and completes the batches that have the requested durability. Returns false if there was nothing to do.
+   */
   boolean commitReady() {
     Optional<StorageException> failure = output.failure();
     List<Pending> ready = new ArrayList<>();
@@ -121,7 +140,9 @@ final class Committer {
     return false;
   }
 
-  /** Fails everything that waits, without looking at the views. */
+  /**
+   * Fails all pending batches without accessing the views.
+   */
   boolean failAll() {
     boolean worked = !waiting.isEmpty();
     StorageException why = output.failure().orElseGet(StorageException.Closed::new);
@@ -130,7 +151,9 @@ final class Committer {
     return worked;
   }
 
-  /** If the views fail, what was taken waits again, to be answered with everything else. */
+  /**
+   * If the views fail, the batches are put back, so that they are failed with all other pending batches.
+   */
   private void apply(List<Pending> ready) {
     boolean done = false;
     try {
@@ -161,8 +184,7 @@ final class Committer {
   }
 
   /**
-   * What changed nothing is answered from the views alone: they must still have been the newest
-   * after that was read. The log itself vouches for everything else.
+   * A batch without effects was decided from the views alone, so it succeeds only if the views are known to have been current after the read. For all other batches, the successful log write proves that.
    */
   private void answer(Pending pending) {
     if (pending.effects().isEmpty()) {

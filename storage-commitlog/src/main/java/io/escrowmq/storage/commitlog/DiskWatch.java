@@ -7,7 +7,9 @@ import io.escrowmq.storage.commitlog.log.LogDevice;
 import io.escrowmq.storage.commitlog.views.Views;
 import java.io.IOException;
 
-/** Syncs what is only written, and looks how much room there is. */
+/**
+ * A background task that syncs written but unsynced data, and samples the free disk space.
+ */
 record DiskWatch(LogDevice device, DiskPressure pressure, Views views)
     implements StoreChores.Chore {
 
@@ -23,7 +25,9 @@ record DiskWatch(LogDevice device, DiskPressure pressure, Views views)
     checkViews();
   }
 
-  /** A store that cannot go on says so before the next sender hears it. */
+  /**
+   * Fails the store as soon as its views are unwritable, before the next write runs into the error.
+   */
   private void checkViews() {
     try {
       views.store().checkWritable();

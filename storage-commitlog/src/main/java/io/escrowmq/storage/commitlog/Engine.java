@@ -21,7 +21,9 @@ import io.escrowmq.storage.commitlog.views.Views;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The parts of an open store, put together and taken apart in the right order. */
+/**
+ * Assembles the components of an open store, and closes them in the right order.
+ */
 final class Engine implements AutoCloseable {
 
   private final Resources opened = new Resources();
@@ -38,12 +40,13 @@ final class Engine implements AutoCloseable {
   private final StoreChores chores = new StoreChores("commitlog", 2);
 
   /**
-   * What makes an engine one of a single node, or one of the members of a replicated store: who
-   * decides what is in its log, and where its frames go.
+   * Distinguishes the engine of a single node from that of a replica: the kind of log, and the output that receives the frames.
    */
   record Kind(LogKind log, OutputFactory outputs) {
 
-    /** Writes its own log. */
+    /**
+     * A single node, which writes its own log.
+     */
     static final Kind SINGLE =
         new Kind(
             LogKind.SINGLE,

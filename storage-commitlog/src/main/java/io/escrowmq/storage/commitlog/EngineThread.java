@@ -19,22 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that owns everything decided and applied: it sequences, commits, checkpoints, and
- * runs small tasks for others.
+ * The single thread that owns all sequenced and applied state. It sequences and commits batches, writes checkpoints, and runs short tasks for other threads.
  */
 final class EngineThread implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(EngineThread.class);
 
-  /** How long the thread sleeps at most while nothing is under way. */
+  /**
+   * The maximum time that the thread sleeps while nothing is in flight.
+   */
   static final long IDLE_NANOS = 20_000_000;
 
   private static final long ALIVE_CHECK_MS = 20;
   private static final long NANOS_PER_MS = 1_000_000;
 
   /**
-   * After an opening the first checkpoint comes so many times sooner: a server that is killed again
-   * and again would have ever more to replay.
+   * The first checkpoint after opening comes after the interval divided by this number. Otherwise a server that is killed repeatedly would have ever more to replay.
    */
   private static final int SOONER = 6;
 
@@ -88,18 +88,24 @@ final class EngineThread implements AutoCloseable {
     return sequencer;
   }
 
-  /** Runs something on the engine thread soon. */
+  /**
+   * Runs a task asynchronously on the engine thread.
+   */
   void post(Runnable task) {
     tasks.add(task);
     signal.raise();
   }
 
-  /** Log position of the last checkpoint begun. */
+  /**
+   * Returns the log position of the last checkpoint that was started.
+   */
   long checkpointed() {
     return checkpointed;
   }
 
-  /** Runs something on the engine thread and waits for it. */
+  /**
+   * Runs an action on the engine thread and waits for its result.
+   */
   <T> T call(Supplier<T> action) {
     CompletableFuture<T> done = new CompletableFuture<>();
     post(() -> {
@@ -119,10 +125,8 @@ final class EngineThread implements AutoCloseable {
   }
 
   /**
-   * Writes a checkpoint of everything applied so far. Engine thread only.
-   *
-   * @return false if the log failed, or if there is no room: running out of it in the middle is the
-   *     end of the store until it is opened again
+   * Writes a checkpoint of all applied batches. Engine thread only.
+   * @return false if nothing needs a checkpoint, if the log has failed, or if the disk lacks space: running out of space during a checkpoint would fail the store until it is reopened
    */
   boolean checkpointNow(boolean wait) {
     long position = committer.applied();
@@ -150,16 +154,14 @@ final class EngineThread implements AutoCloseable {
   }
 
   /**
-   * Begins a checkpoint as soon as it is short, and lets its files be written in the background.
-   * Engine thread only.
-   *
-   * @return false if it cannot begin yet: ask again a little later
-   * @throws StorageException if the log failed or there is no room
+   * Starts a checkpoint once it can be done quickly, and leaves its files to be written in the background. Engine thread only.
+   * @return false if the checkpoint cannot start yet; retry shortly
+   * @throws StorageException if the log has failed or the disk lacks space
    */
   boolean beginCheckpoint() {
     Optional<StorageException> failure = device.failure();
     if (failure.isPresent()) {
-      // Files that could not be written would be waited for without end.
+      // Otherwise the caller would wait forever for files that could not be written.
       throw failure.get();
     }
     if (views.store().isFlushing() || !views.isReadyForCheckpoint()) {
@@ -172,7 +174,9 @@ final class EngineThread implements AutoCloseable {
     return true;
   }
 
-  /** Waits until everything taken from the ring is answered, and stops. */
+  /**
+   * Waits until all batches taken from the ring are completed, and stops the thread.
+   */
   @Override
   public void close() {
     signal.raise();
@@ -209,7 +213,9 @@ final class EngineThread implements AutoCloseable {
     return sequencer.hasWork() || committer.hasWork() || !tasks.isEmpty() || isFinished();
   }
 
-  /** After a failure nothing is decided any more: answer what is and what comes. */
+  /**
+   * After a failure no batch is sequenced any more: fails all pending and future batches.
+   */
   private void failAll() {
     while (!isFinished()) {
       boolean worked = sequencer.takeReady();
@@ -230,13 +236,15 @@ final class EngineThread implements AutoCloseable {
     return true;
   }
 
-  /** Looks at the disk once more: somebody else may have filled it a moment ago. */
+  /**
+   * Samples the disk again, because another process may have just filled it.
+   */
   private boolean hasRoom() {
     try {
       files.pressure().sample();
       views.store().noteRoom(files.pressure().use().usableBytes());
     } catch (IOException e) {
-      LOG.warn("cannot look at the file system: {}", e.toString());
+      LOG.warn("cannot determine the free space of the file system: {}", e.toString());
     }
     return views.store().hasRoomForFlush();
   }
@@ -255,7 +263,9 @@ final class EngineThread implements AutoCloseable {
     }
   }
 
-  /** True if the last checkpoint was a while ago and something has changed. */
+  /**
+   * Returns whether the checkpoint interval has elapsed and the store has changed.
+   */
   private boolean isOld() {
     boolean changed = committer.applied() > checkpointed || views.isChanged();
     return changed
@@ -287,6 +297,6 @@ final class EngineThread implements AutoCloseable {
   }
 
   private static StorageException interrupted() {
-    return StorageException.retriable("interrupted while waiting for the engine", "Call again.");
+    return StorageException.retriable("interrupted while waiting for the engine", "Retry the call.");
   }
 }

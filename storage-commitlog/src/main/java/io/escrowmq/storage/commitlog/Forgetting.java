@@ -2,20 +2,25 @@ package io.escrowmq.storage.commitlog;
 
 import java.io.IOException;
 
-/** What becomes of what a retention run found to be old. One call at a time. */
+/**
+ * Deletes the data that a retention run has found to be expired. One call at a time.
+ */
 interface Forgetting {
 
-  /** False if another node decides what is forgotten: then nothing is looked for. */
+  /**
+   * Returns false if another node decides the expiry, in which case retention does not search for expired data.
+   */
   boolean isDecidedHere();
 
   void decisions(long beforeMs) throws IOException;
 
   /**
-   * Forgets the log before the boundary, of which nothing is needed any more; the first frame that
-   * stays is of this store time. Returns the number of segments deleted.
+   * Deletes the log before the boundary, which must no longer be needed. The time is the store time of the first remaining frame. Returns the number of deleted segments.
    */
   int log(long boundary, long firstTimeMs) throws IOException;
 
-  /** Forgets what was decided elsewhere. */
+  /**
+   * Applies the expiry that another node has decided.
+   */
   void follow() throws IOException;
 }

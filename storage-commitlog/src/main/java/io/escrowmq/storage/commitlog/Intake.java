@@ -22,7 +22,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** The caller's half of a write: check, claim, encode, publish. Never blocks. Thread-safe. */
+/**
+ * The part of a write that runs on the caller's thread: checks the batch, claims ring space, encodes the frame and publishes it. Never blocks. Thread-safe.
+ */
 final class Intake {
 
   private static final long MOST_EXTERNAL_BYTES = 128L << 20;
@@ -36,11 +38,9 @@ final class Intake {
   private final AtomicLong externalBytes = new AtomicLong();
 
   /**
-   * Writes by way of the ring.
-   *
+   * Creates a submitter that writes through the ring.
    * @param engine wakes the engine thread
-   * @param output wakes it too after each group: what arrives meanwhile is taken then, so that a
-   *     busy server does not wake a thread for every message
+   * @param output also wakes the engine thread after each group. Batches that arrive meanwhile are taken then, so a busy server does not wake a thread for every message
    */
   Intake(
       Ring<Submission> ring,
@@ -60,7 +60,9 @@ final class Intake {
     return write(batch, 0);
   }
 
-  /** The same for who may write during one leadership only; epoch 0 is for whoever leads. */
+  /**
+   * Writes a batch that is valid only in the given leader epoch; 0 means any epoch.
+   */
   CompletionStage<WriteReceipt> write(WriteBatch batch, long epoch) {
     CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
     try {
@@ -71,7 +73,9 @@ final class Intake {
     return receipt;
   }
 
-  /** Sends a batch on its way, for one epoch or for any (0). If it throws, nothing happened. */
+  /**
+   * Submits a batch for the given leader epoch, or for any (0). If this method throws, the batch has no effect.
+   */
   void submit(WriteBatch batch, long epoch, CompletableFuture<WriteReceipt> receipt) {
     FramePlan plan = new FramePlan(batch);
     if (batch.carriesMessages()) {
@@ -115,7 +119,9 @@ final class Intake {
     }
   }
 
-  /** Copies a message's body to the end of the log; the receipt says whether it still mattered. */
+  /**
+   * Copies a message body to the end of the log; the receipt tells whether the body was still needed.
+   */
   void submitMove(Op move, Message body, CompletableFuture<WriteReceipt> receipt) {
     admission.checkWritable();
     submitExternal(
@@ -127,7 +133,9 @@ final class Intake {
         receipt);
   }
 
-  /** Says what all members of a replicated store forget. */
+  /**
+   * Submits the expiry record that all members of a replicated store apply.
+   */
   void submitExpired(Effect.Expired expired, CompletableFuture<WriteReceipt> receipt) {
     admission.checkWritable();
     submitExternal(
@@ -141,7 +149,9 @@ final class Intake {
         receipt);
   }
 
-  /** Writes a frame in memory of its own; in the ring it only has its place. */
+  /**
+   * Encodes a frame into a separate buffer; the ring holds only a placeholder that fixes the order.
+   */
   private void submitExternal(
       int frameBytes,
       List<Mutation> mutations,

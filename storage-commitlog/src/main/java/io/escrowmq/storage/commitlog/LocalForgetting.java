@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A single node's: queues begin later, and only when a checkpoint says so do the files go. */
+/**
+ * The cleaner of a single node. It raises the minimum offsets of the queues, and deletes the files only after a checkpoint has recorded that.
+ */
 record LocalForgetting(Segments segments, Expiry expiry, EngineThread thread)
     implements Forgetting {
 
@@ -43,10 +45,12 @@ record LocalForgetting(Segments segments, Expiry expiry, EngineThread thread)
 
   @Override
   public void follow() {
-    // Nobody else decides.
+    // A single node has no leader to follow.
   }
 
-  /** Deletes the segments before the boundary: a checkpoint does not need them. */
+  /**
+   * Deletes the segments before the boundary, which the last checkpoint must not need.
+   */
   int delete(long boundary) throws IOException {
     int deleted = 0;
     for (Segment segment : List.copyOf(segments.all())) {

@@ -19,12 +19,13 @@ import io.escrowmq.storage.commitlog.views.Views;
 import java.util.Optional;
 
 /**
- * The meaning of every mutation: what it does to the store as decided so far. The same code decides
- * live batches and, told what was decided then, replays frames. Sequencer's thread only.
+ * Defines the effect of every mutation on the store, including all batches sequenced so far. The same code decides live batches and, given the recorded outcomes, replays frames. Sequencer thread only.
  */
 final class MutationRules implements Preconditions.Known {
 
-  /** What one record does; without an effect if it changes nothing. */
+  /**
+   * The outcome of one record, and its effect if it changes anything.
+   */
   record Step(Outcome outcome, Optional<Effect> effect) {
 
     static Step nothing(Outcome outcome) {
@@ -46,25 +47,33 @@ final class MutationRules implements Preconditions.Known {
     this.views = views;
   }
 
-  /** Begins a batch at this time and place; returns the number for {@link #applied(long)}. */
+  /**
+   * Starts a batch at the given time and log position, and returns its sequence number for {@link #applied(long)}.
+   */
   long begin(long nowMs, long position) {
     storeTimeMs = nowMs;
     framePosition = position;
     return ++sequence;
   }
 
-  /** The views have everything up to this number. */
+  /**
+   * Records that the views contain all batches up to this sequence number.
+   */
   void applied(long number) {
     overlay.forget(number);
   }
 
-  /** Forgets every decision whose effects are not in the views. */
+  /**
+   * Discards all decisions whose effects are not in the views.
+   */
   void backToApplied() {
     overlay = new Overlay();
     views.queues().backToApplied();
   }
 
-  /** Decides one record against the store as it is after the ones before it. */
+  /**
+   * Decides one record against the state that all earlier records have left.
+   */
   Step decide(Op op) {
     return switch (op) {
       case Op.Append append -> append(append);
@@ -94,7 +103,9 @@ final class MutationRules implements Preconditions.Known {
     };
   }
 
-  /** Like {@link #decide}, but what was recorded applies although its id is still remembered. */
+  /**
+   * Like {@link #decide}, but a recorded hold or decision applies even if an earlier decision for its id is still retained.
+   */
   Step replay(Op op) {
     return switch (op) {
       case Op.Hold hold ->

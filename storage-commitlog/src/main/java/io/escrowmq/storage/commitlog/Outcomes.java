@@ -5,7 +5,9 @@ import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.storage.commitlog.log.FramePlan;
 import java.util.List;
 
-/** How outcomes are recorded in frames. The codes are stored: never change one. Stateless. */
+/**
+ * The codes with which outcomes are recorded in frames. The codes are persisted and must never change. Stateless.
+ */
 final class Outcomes {
 
   /** The record changed the store. */
@@ -16,7 +18,9 @@ final class Outcomes {
 
   private Outcomes() {}
 
-  /** Adds the outcomes of the preconditions that come next; returns the mutation after them. */
+  /**
+   * Adds the outcomes of the consecutive preconditions at the index, and returns the index of the mutation after them.
+   */
   static int skipPreconditions(List<Mutation> mutations, int from, List<Outcome> outcomes) {
     int next = from;
     while (next < mutations.size() && FramePlan.isPrecondition(mutations.get(next))) {

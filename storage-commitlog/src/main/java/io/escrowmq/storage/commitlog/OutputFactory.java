@@ -4,17 +4,18 @@ import io.escrowmq.storage.commitlog.log.LogDevice;
 import io.escrowmq.storage.commitlog.log.LogOutput;
 import io.escrowmq.storage.commitlog.log.Ring;
 
-/** Makes what an engine gives its frames to. */
+/**
+ * Creates the output that receives an engine's frames.
+ */
 @FunctionalInterface
 public interface OutputFactory {
 
   /**
-   * An output that is at work.
-   *
-   * @param ring where most frames are; their room is given back when they are on their way
-   * @param device what the engine has of its log
-   * @param groupBytes most bytes that go out together
-   * @param wake wakes the engine's thread
+   * Returns a running output.
+   * @param ring holds most frames; the output releases their space once it has written or copied them
+   * @param device the engine's local log
+   * @param groupBytes the maximum number of bytes in one group
+   * @param wake wakes the engine thread
    */
   LogOutput open(Ring<?> ring, LogDevice device, int groupBytes, Runnable wake);
 }

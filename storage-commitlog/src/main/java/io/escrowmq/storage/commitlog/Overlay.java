@@ -12,17 +12,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was decided but is not in the views yet: the sequencer decides the next batch against the
- * views with this on top. Sequencer's thread only.
+ * The changes that are sequenced but not yet in the views. The sequencer decides the next batch against the views with this overlay on top. Sequencer thread only.
  */
 final class Overlay {
 
-  /** What is known of a hold id: held, decided, or neither. */
+  /**
+   * The state of a hold id: held, decided, or neither.
+   */
   record Known(Optional<HoldRow> row, Optional<Decision> decision) {
     static final Known NOTHING = new Known(Optional.empty(), Optional.empty());
   }
 
-  /** What a row is, or that it is not there. */
+  /**
+   * The state of a row; empty if the row is deleted.
+   */
   record KnownRow(Optional<TableRow> row) {}
 
   record RowName(String table, Bytes key) {}
@@ -35,13 +38,17 @@ final class Overlay {
   private final Map<RowName, Entry<KnownRow>> rows = new HashMap<>();
   private final ArrayDeque<Aging> aging = new ArrayDeque<>();
 
-  /** What was decided about the id lately, or null. */
+  /**
+   * Returns the pending state of the hold id, or null if there is none.
+   */
   @Nullable Known hold(HoldId id) {
     Entry<Known> entry = holds.get(id);
     return entry == null ? null : entry.value();
   }
 
-  /** What was decided about the row lately, or null. */
+  /**
+   * Returns the pending state of the row, or null if there is none.
+   */
   @Nullable KnownRow row(String table, Bytes key) {
     Entry<KnownRow> entry = rows.get(new RowName(table, key));
     return entry == null ? null : entry.value();
@@ -58,7 +65,9 @@ final class Overlay {
     aging.add(new Aging(name, sequence));
   }
 
-  /** Everything decided up to the sequence number is in the views now. */
+  /**
+   * Removes the changes up to the sequence number, which the views now contain.
+   */
   void forget(long sequence) {
     Aging oldest = aging.peek();
     while (oldest != null && oldest.sequence() <= sequence) {

@@ -8,14 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decided batch that waits for its bytes to be safe.
- *
- * @param answer what the receipt will say, or null if it fails
- * @param failure why it fails, or null
- * @param effects what it changes in the views
- * @param number the rules' number of the batch, 0 if it decided nothing
- * @param end position that must be written
- * @param required position that must be durable
+ * A sequenced batch that waits for its requested durability.
+ * @param answer the value of the receipt, or null if the batch fails
+ * @param failure the cause of the failure, or null
+ * @param effects the changes to the views
+ * @param number the sequence number from the rules; 0 if the batch was not decided
+ * @param end the position that must be written
+ * @param required the position that must be durable
  */
 record Pending(
     CompletableFuture<WriteReceipt> receipt,
@@ -51,7 +50,9 @@ record Pending(
     }
   }
 
-  /** Ends it for a reason that is not its own, unless it has one. */
+  /**
+   * Fails the batch with the given cause, unless it has a failure of its own.
+   */
   void fail(StorageException why) {
     receipt.completeExceptionally(failure == null ? why : failure);
   }

@@ -14,7 +14,9 @@ import io.escrowmq.storage.commitlog.views.Views;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The files of a store, opened and recovered: everything below the threads. */
+/**
+ * The opened and recovered files of a store: all components that the threads work on.
+ */
 record RecoveredLog(
     CommitLogOptions options,
     Segments segments,
@@ -25,7 +27,8 @@ record RecoveredLog(
     DurableMark mark,
     Recovery.Recovered end) {
 
-  // In the store's directory: that of the segments, that of the views, how far the log is synced.
+  // Names in the store's directory: the segment directory, the views directory, and the file with
+  // the synced position.
   static final String LOG = "log";
   static final String VIEWS = "views";
   static final String MARK = "durable-mark";

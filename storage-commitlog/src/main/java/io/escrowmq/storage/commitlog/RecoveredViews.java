@@ -14,24 +14,30 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The views of a store, opened and brought to the end of its log. */
+/**
+ * The views of a store, opened and recovered to the end of the log.
+ */
 record RecoveredViews(Views views, MutationRules rules, Recovery.Recovered end) {
 
   private static final Logger LOG = LoggerFactory.getLogger(RecoveredViews.class);
 
-  /** Where views are kept while others are built in their place. */
+  /**
+   * The directory that holds the old views while new ones are rebuilt.
+   */
   private static final String ASIDE = "views-aside";
 
-  /** Views that others have replaced: they may be half deleted, and never come back. */
+  /**
+   * The directory of views that have been replaced. They may be partially deleted, and are never restored.
+   */
   private static final String REPLACED = "views-replaced";
 
-  /** What they are made from; everything before the log position {@code durableMark} was synced. */
+  /**
+   * The inputs of the recovery. The log before the position {@code durableMark} was synced.
+   */
   record Source(Path directory, Segments segments, DiskPressure pressure, long durableMark) {}
 
   /**
-   * Opens them. Views that are ahead of the log position they name, as a full disk can leave them,
-   * are built anew if the log is still whole.
-   *
+   * Opens the views. Views that are ahead of their recorded log position, which a full disk can cause, are rebuilt if the log is still complete.
    * @throws StorageException.Corrupt if acknowledged data is damaged or missing
    */
   static RecoveredViews open(Source source) throws IOException {
@@ -40,7 +46,7 @@ record RecoveredViews(Views views, MutationRules rules, Recovery.Recovered end) 
     Path replaced = source.directory().resolve(REPLACED);
     delete(replaced);
     if (Files.exists(aside)) {
-      // The process ended while it built new ones.
+      // The process stopped while it was rebuilding the views.
       delete(views);
       Files.move(aside, views);
     }
@@ -50,7 +56,7 @@ record RecoveredViews(Views views, MutationRules rules, Recovery.Recovered end) 
       if (source.segments().first().base() != 0) {
         throw e.corrupt;
       }
-      LOG.warn("the views are built anew from the log: {}", e.corrupt.getMessage());
+      LOG.warn("rebuilding the views from the log: {}", e.corrupt.getMessage());
     }
     Files.move(views, aside);
     boolean rebuilt = false;
@@ -112,7 +118,9 @@ record RecoveredViews(Views views, MutationRules rules, Recovery.Recovered end) 
     }
   }
 
-  /** The log does not follow from what the views say was before it. */
+  /**
+   * The log is inconsistent with the state that the views recorded before it.
+   */
   private static final class Contradiction extends Exception {
 
     private static final long serialVersionUID = 1L;

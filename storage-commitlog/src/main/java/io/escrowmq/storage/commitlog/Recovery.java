@@ -10,9 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the views to the end of the log: replays every frame after the last checkpoint through the
- * same decisions as live traffic. Cuts a torn tail, and refuses to open over damage to data that
- * was acknowledged.
+ * Recovers the views to the end of the log by replaying every frame after the last checkpoint through the same rules as live traffic. Truncates a torn tail, and refuses to open a store whose acknowledged data is damaged.
  */
 final class Recovery {
 
@@ -32,16 +30,22 @@ final class Recovery {
     this.replay = new Replay(views, rules, views.lastCheckpoint().storeTimeMs());
   }
 
-  /** Where the next frame goes, store time of the last one, and how many were replayed. */
+  /**
+   * The position of the next frame, the store time of the last frame, and the number of replayed frames.
+   */
   record Recovered(long end, long storeTimeMs, long frames) {
 
-    /** The same, as the members of a replicated store count. */
+    /**
+     * Returns the result with the end position as replicas count it, without the header of an empty segment.
+     */
     Recovered endBefore(Segments segments) {
       return new Recovered(segments.endBefore(end), storeTimeMs, frames);
     }
   }
 
-  /** Replays; throws {@code Corrupt} if acknowledged data is damaged or missing. */
+  /**
+   * Replays the log; throws {@code Corrupt} if acknowledged data is damaged or missing.
+   */
   Recovered run() throws IOException {
     Views.Checkpoint checkpoint = views.lastCheckpoint();
     long from = start(checkpoint);
@@ -63,12 +67,16 @@ final class Recovery {
     return new Recovered(end, replay.storeTimeMs(), replay.frames());
   }
 
-  /** True if a whole frame did not follow from what the views say was before it. */
+  /**
+   * Returns whether an intact frame was inconsistent with the state in the views.
+   */
   boolean isContradicted() {
     return replay.isContradicted();
   }
 
-  /** Cuts a torn tail, and makes sure that what was replayed is on the device. */
+  /**
+   * Truncates a torn tail, and ensures that the replayed frames are durable.
+   */
   private static void makeSafe(LogScanner scanner, long durable) throws IOException {
     LogScanner.Remainder rest = scanner.remainder();
     if (scanner.position() < rest.provenDurable()) {
@@ -76,7 +84,7 @@ final class Recovery {
     }
     scanner.rewrite(durable);
     if (rest.damaged()) {
-      LOG.warn("cut an unfinished write after log position {}", scanner.position());
+      LOG.warn("truncated an incomplete write after log position {}", scanner.position());
       scanner.cut();
     }
   }

@@ -8,9 +8,7 @@ import io.escrowmq.storage.commitlog.views.Views;
 import java.util.Map;
 
 /**
- * Brings frames to the views that were decided before or elsewhere, through the same rules as live
- * batches: those after the last checkpoint when a store is opened, and those of a leader. The
- * sequencer's thread only.
+ * Applies already decided frames to the views, through the same rules as live batches: the frames after the last checkpoint when a store is opened, and the frames of a leader. Sequencer thread only.
  */
 final class Replay {
 
@@ -27,7 +25,9 @@ final class Replay {
     this.storeTimeMs = storeTimeMs;
   }
 
-  /** Latest store time so far, milliseconds since the epoch. */
+  /**
+   * Returns the latest store time so far, in milliseconds since the epoch.
+   */
   long storeTimeMs() {
     return storeTimeMs;
   }
@@ -36,15 +36,16 @@ final class Replay {
     return frames;
   }
 
-  /** True if a whole frame did not follow from what the views say was before it. */
+  /**
+   * Returns whether an intact frame was inconsistent with the state in the views.
+   */
   boolean isContradicted() {
     return contradicted;
   }
 
   /**
-   * Decides a frame as it was decided. Readers see it after {@link #publish()}.
-   *
-   * @throws StorageException.Corrupt if it does not follow from what is before it
+   * Replays a frame with its recorded outcomes. Readers see the frame after {@link #publish()}.
+   * @throws StorageException.Corrupt if the frame is inconsistent with the preceding state
    */
   void frame(Frame frame) {
     if (frame.pad()) {
@@ -61,7 +62,9 @@ final class Replay {
     frames++;
   }
 
-  /** Shows readers what was replayed, and says which queues have new messages. */
+  /**
+   * Makes the replayed frames visible to readers, and returns the queues that have new messages.
+   */
   Map<QueueId, Long> publish() {
     Map<QueueId, Long> grown = views.publish();
     rules.applied(number);
@@ -74,7 +77,7 @@ final class Replay {
     if (step.effect().isEmpty() || offset != recorded.queueOffset()) {
       contradicted = true;
       throw new StorageException.Corrupt(
-          "the frame at log position %s does not follow from what is before it: %s"
+          "the frame at log position %s is inconsistent with the preceding state: %s"
               .formatted(frame.position(), op));
     }
     views.stage(step.effect().get());

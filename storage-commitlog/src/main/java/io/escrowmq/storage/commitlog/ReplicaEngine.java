@@ -23,13 +23,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * The engine of one member of a replicated store, with what a single node has no use for: frames
- * that others decided, and decisions that are taken back. What is said to be the engine thread's
- * must run within {@link #call} or {@link #post}.
+ * The engine of one member of a replicated store. Unlike the engine of a single node, it applies frames that another member decided, and can revert its own uncommitted decisions. Methods marked "engine thread only" must run within {@link #call} or {@link #post}.
  */
 public final class ReplicaEngine implements AutoCloseable {
 
-  /** A chore syncs long before that. */
+  /**
+   * A background task normally syncs long before this limit is reached.
+   */
   private static final long MOST_UNSYNCED_BYTES = 32L << 20;
 
   private static final long CHECKPOINT_PAUSE_NANOS = 2_000_000;
@@ -55,13 +55,17 @@ public final class ReplicaEngine implements AutoCloseable {
     this.replay = new Replay(files.views(), files.rules(), files.end().storeTimeMs());
   }
 
-  /** Opens a member's directory, failing as a store does, and replays what it has. */
+  /**
+   * Opens a member's directory and replays its log. Fails in the same ways as opening a store.
+   */
   public static ReplicaEngine open(
       StorageSettings settings, StorageContext context, OutputFactory outputs) {
     return new ReplicaEngine(settings, context, outputs);
   }
 
-  /** Where agreed frames are written. One thread, not the engine's. */
+  /**
+   * Returns the log to which replicated frames are written. For one thread, other than the engine thread.
+   */
   public AgreedLog log() {
     return log;
   }
@@ -70,28 +74,36 @@ public final class ReplicaEngine implements AutoCloseable {
     return engine.files().segments();
   }
 
-  /** Reads the log for others. */
+  /**
+   * Returns a reader that serves the log to other members.
+   */
   public FrameReader frames() {
     return new FrameReader(segments());
   }
 
-  /** The last checkpoint on the device when the engine was opened. */
+  /**
+   * Returns the last durable checkpoint at the time the engine was opened.
+   */
   public Views.Checkpoint opened() {
     return engine.files().views().lastCheckpoint();
   }
 
-  /** Log position up to which the views have everything. */
+  /**
+   * Returns the log position up to which the views are up to date.
+   */
   public long applied() {
     return engine.thread().committer().applied();
   }
 
-  /** Everything that can be read and written here, whoever leads. Not to be closed. */
+  /**
+   * Returns the local store, without any leadership check on reads. The caller must not close it.
+   */
   public Storage storage() {
     return storage;
   }
 
   /**
-   * Writes what belongs to one epoch, or to any (0): refused, whole, when another one has begun.
+   * Writes a batch for the given leader epoch, or for any (0). The whole batch is rejected if another epoch has begun.
    */
   public CompletionStage<WriteReceipt> write(WriteBatch batch, long epoch) {
     return storage.write(batch, epoch);
@@ -101,27 +113,37 @@ public final class ReplicaEngine implements AutoCloseable {
     return engine.snapshots();
   }
 
-  /** Why messages would be refused here for want of room, if so. Does not block. */
+  /**
+   * Returns the reason why this member would reject messages for lack of space, if any. Does not block.
+   */
   public Optional<StorageException> full() {
     return engine.admission().full();
   }
 
-  /** Runs something on the engine thread and waits for it. */
+  /**
+   * Runs an action on the engine thread and waits for its result.
+   */
   public <T> T call(Supplier<T> action) {
     return engine.thread().call(action);
   }
 
-  /** Runs something on the engine thread soon. */
+  /**
+   * Runs an action asynchronously on the engine thread.
+   */
   public void post(Runnable action) {
     engine.thread().post(action);
   }
 
-  /** Nothing can be written any more. */
+  /**
+   * Fails the log permanently, so that nothing more can be written.
+   */
   public void fail(Throwable cause) {
     engine.thread().device().fail(cause);
   }
 
-  /** Syncs what is written now, unless less than so many bytes are waiting for it. */
+  /**
+   * Syncs the written data if at least the given number of bytes are unsynced.
+   */
   public void sync(long leastBytes) {
     LogDevice device = engine.thread().device();
     if (device.written() - device.durable() >= leastBytes && device.failure().isEmpty()) {
@@ -129,20 +151,21 @@ public final class ReplicaEngine implements AutoCloseable {
     }
   }
 
-  /** Applies and answers what was decided here and is written. The engine thread's. */
+  /**
+   * Applies and completes the locally decided batches that have been written. Engine thread only.
+   */
   public void commit(Views.Agreed entry) {
     Committer committer = engine.thread().committer();
     while (committer.commitReady()) {
-      // As much as one round takes.
+      // Each call commits at most one round of batches.
     }
     committer.noteAgreed(entry);
   }
 
   /**
-   * Applies frames that were decided elsewhere. Nothing decided here may wait. The engine thread's.
-   *
-   * @param end log position after them
-   * @throws StorageException.Corrupt if they do not follow from what is here
+   * Applies frames that another member decided. No locally decided batch may be pending. Engine thread only.
+   * @param end the log position after the frames
+   * @throws StorageException.Corrupt if the frames are inconsistent with the local state
    */
   public void replay(List<Frame> frames, long end, Views.Agreed entry) {
     frames.forEach(replay::frame);
@@ -152,19 +175,22 @@ public final class ReplicaEngine implements AutoCloseable {
     engine.thread().sequencer().noteStoreTime(replay.storeTimeMs());
   }
 
-  /** What was decided here after the position will not happen. The engine thread's. */
+  /**
+   * Fails the locally decided batches after the position; they will never take effect. Engine thread only.
+   */
   public void dropAfter(long position, StorageException why) {
     engine.thread().committer().dropAfter(position, why);
   }
 
-  /** What was decided here and waits may happen or not. The engine thread's. */
+  /**
+   * Fails the receipts of the pending batches, whose outcome is unknown. Engine thread only.
+   */
   public void answerUnknown(StorageException why) {
     engine.thread().committer().answerUnknown(why);
   }
 
   /**
-   * Forgets what was decided here and is not in the views, and lets the next frame begin where the
-   * log ends. Nothing may wait. The engine thread's.
+   * Discards the local decisions that are not in the views, and places the next frame at the end of the log. No batch may be pending. Engine thread only.
    */
   public void backToApplied() {
     RecoveredLog files = engine.files();
@@ -177,10 +203,9 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
-   * Writes a checkpoint and waits for its files, while everything else goes on. Thread-safe.
-   *
-   * @return the last agreed entry that is in it
-   * @throws StorageException if it cannot be written
+   * Writes a checkpoint and waits for its files, without blocking other operations. Thread-safe.
+   * @return the last replicated entry in the checkpoint
+   * @throws StorageException if the checkpoint cannot be written
    */
   public Views.Agreed checkpoint() {
     EngineThread thread = engine.thread();

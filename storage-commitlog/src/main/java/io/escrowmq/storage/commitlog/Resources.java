@@ -5,20 +5,26 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What was opened, closed in reverse order. Not thread-safe. */
+/**
+ * Collects opened resources and closes them in reverse order. Not thread-safe.
+ */
 final class Resources implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Resources.class);
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-  /** Remembers the resource and returns it. */
+  /**
+   * Registers the resource and returns it.
+   */
   <T extends AutoCloseable> T add(T resource) {
     opened.push(resource);
     return resource;
   }
 
-  /** Closes everything, whatever fails on the way. */
+  /**
+   * Closes all resources, even if some fail to close.
+   */
   @Override
   public void close() {
     while (!opened.isEmpty()) {

@@ -30,9 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the oldest segments. What is still needed of them (bodies of live holds, and of messages
- * that were released lately) is copied to the end of the log first; queues begin later; and only
- * when a checkpoint says all that do the files go. One run at a time.
+ * Deletes the oldest segments. First the data that is still needed (the bodies of live holds and of recently released messages) is copied to the end of the log. Then the minimum offsets of the queues are raised. The files are deleted only after a checkpoint has recorded both. One run at a time.
  */
 final class Retention {
 
@@ -65,7 +63,7 @@ final class Retention {
     this.clock = clock;
     this.forgetting = forgetting;
     this.settings = settings;
-    // Those that were forgotten before a restart may still be in the log.
+    // Decisions that expired before a restart may still be in the log.
     expiry.expireDecisions(clock.storedBefore(settings.decisionRetention()));
   }
 
@@ -109,7 +107,9 @@ final class Retention {
         copied);
   }
 
-  /** The longest run of oldest segments that may go. The active one never does. */
+  /**
+   * Returns the longest prefix of segments that may be deleted. The active segment is never included.
+   */
   private List<Segment> victims() throws IOException {
     List<Segment> candidates = new ArrayList<>(files.segments().all());
     long applied = committer.applied();
@@ -135,33 +135,38 @@ final class Retention {
     return victims;
   }
 
-  /** Not with messages that somebody has yet to read, and not for nothing. */
+  /**
+   * A segment is deleted early only if all its messages have been consumed and deleting it frees space.
+   */
   private boolean mayGoEarly(Segment oldest) throws IOException {
     Map<QueueId, Long> next = new HashMap<>();
     expiry.before(oldest.end()).forEach((queue, gone) -> next.put(queue, gone.max()));
     boolean unread = !readers.haveRead(next);
     if (unread && !stuck) {
       LOG.warn(
-          "the disk is nearly full, and {} stays because not everybody has read it: free room, or"
-              + " let its consumers catch up",
+          "the disk is nearly full, and {} is kept because not all consumers have read it:" + " free disk space, or let its consumers catch up",
           oldest.path());
     }
     stuck = unread;
     return !unread && frees(oldest);
   }
 
-  /** Messages that a backup has too would go for nothing: their room stays taken. */
+  /**
+   * Deleting a segment that is hard-linked into a backup would lose its messages without freeing space.
+   */
   private static boolean frees(Segment oldest) throws IOException {
     boolean shared = HardLinks.isShared(oldest.path());
     if (shared) {
       LOG.warn(
-          "the disk is nearly full, and {} is in a backup: delete old backups to free its room",
+          "the disk is nearly full, and {} is in a backup: delete old backups to free its" + " space",
           oldest.path());
     }
     return !shared;
   }
 
-  /** Nothing before this segment is younger than its first frame. */
+  /**
+   * Returns whether all data before the segment is older than the time; no such data is newer than the segment's first frame.
+   */
   private boolean isBefore(long timeMs, Segment next) throws IOException {
     Optional<Long> firstMs = firstTime(Optional.of(next));
     return firstMs.isPresent() && firstMs.get() < timeMs;
@@ -175,7 +180,9 @@ final class Retention {
     return first == null ? Optional.empty() : Optional.of(first.storeTimeMs());
   }
 
-  /** Copies every body that lies before the boundary and is still needed; returns how many. */
+  /**
+   * Copies every body before the boundary that is still needed, and returns the number of copies.
+   */
   private int moveBodies(long boundary) {
     List<CompletableFuture<WriteReceipt>> pending = new ArrayList<>();
     int[] moved = new int[1];
@@ -220,7 +227,9 @@ final class Retention {
     return 1;
   }
 
-  /** Waits for batches, and throws what made one fail. */
+  /**
+   * Waits for the batches, and rethrows the failure of a batch.
+   */
   static void await(List<CompletableFuture<WriteReceipt>> pending) {
     try {
       pending.forEach(CompletableFuture::join);

@@ -20,15 +20,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes batches from the ring in claim order, decides and stamps them, and passes their frames to
- * the writer. Its caller is the one engine thread.
+ * Takes batches from the ring in claim order, decides and stamps them, and passes their frames to the writer. Confined to the engine thread.
  */
 final class Sequencer {
 
-  /** The writer is woken after a round: a long one would leave the device idle meanwhile. */
+  /**
+   * The writer is woken after each round, so a long round would leave the device idle.
+   */
   private static final int MOST_PER_ROUND = 128;
 
-  /** This part of a segment is kept for small batches while there can be no next one. */
+  /**
+   * The segment size divided by this number is reserved for batches without messages while no next segment can be created.
+   */
   private static final int RESERVED_PART = 32;
 
   private final Ring<Submission> ring;
@@ -43,7 +46,9 @@ final class Sequencer {
   private long end;
   private long required;
 
-  /** A sequencer that goes on where recovery ended: the next frame goes to the tail. */
+  /**
+   * Creates a sequencer that continues where recovery ended; the next frame is placed at the tail.
+   */
   Sequencer(
       RecoveredLog files,
       Ring<Submission> ring,
@@ -67,21 +72,24 @@ final class Sequencer {
     return committer;
   }
 
-  /** Store time of the last frame, milliseconds since the epoch. */
+  /**
+   * Returns the store time of the last frame, in milliseconds since the epoch.
+   */
   long storeTimeMs() {
     return clock.nowMs();
   }
 
-  /** Others have written frames up to this store time. */
+  /**
+   * Advances the clock to the store time of frames that another member wrote.
+   */
   void noteStoreTime(long timeMs) {
     clock.notBefore(timeMs);
   }
 
   /**
-   * Forgets what was decided and is not in the views; nothing of it may wait for an answer.
-   *
-   * @param appliedTail a tail at the end of what was applied
-   * @param storeId an empty store may have taken another's
+   * Discards the decisions that are not in the views; none of their batches may be pending.
+   * @param appliedTail a tail at the applied position
+   * @param storeId the current store id, since an empty store may have adopted that of another member
    */
   void backToApplied(LogTail appliedTail, long storeId) {
     rules.backToApplied();
@@ -91,7 +99,9 @@ final class Sequencer {
     required = end;
   }
 
-  /** True if something is waiting that can be taken now. */
+  /**
+   * Returns whether a batch is ready and can be taken.
+   */
   boolean hasWork() {
     return ring.peek() != null && !admission.isWaitingForRoom();
   }
@@ -100,7 +110,9 @@ final class Sequencer {
     return ring.isDrained();
   }
 
-  /** Takes what is ready; false if there was nothing to do. */
+  /**
+   * Takes the batches that are ready. Returns false if there was none.
+   */
   boolean takeReady() {
     noteRoom();
     int taken = 0;
@@ -113,29 +125,37 @@ final class Sequencer {
     return taken > 0;
   }
 
-  /** How long the engine may sleep if nothing comes. */
+  /**
+   * Returns how long the engine thread may sleep if no batch arrives.
+   */
   long idleNanos() {
     return feed.idleNanos();
   }
 
-  /** Nothing came for {@link #idleNanos()}. */
+  /**
+   * Called when no batch has arrived for {@link #idleNanos()}.
+   */
   void nothingCame() {
     feed.endPatience(tail);
   }
 
-  /** A small batch that still fits does not mean that the log can grow again. */
+  /**
+   * Checks the segment supply, because a small batch that still fits does not prove that the log can grow again.
+   */
   private void noteRoom() {
     if (admission.isImpeded() && tail.failure().isEmpty()) {
       admission.roomAgain();
     }
   }
 
-  /** False if there is no room in the log yet. */
+  /**
+   * Returns false if the log has no space for the batch yet.
+   */
   private boolean take(Submission next) {
     clock.take();
     Optional<StorageException> refusal = output.refusal(next.epoch());
     if (refusal.isPresent()) {
-      // At once: what is waiting before it may never be answered.
+      // Fails immediately, because the pending batches before this one may never complete.
       ring.advance(next.claimBytes());
       next.receipt().completeExceptionally(refusal.get());
       return true;
@@ -153,14 +173,17 @@ final class Sequencer {
     } catch (StorageException.Fenced fenced) {
       drop(next, fenced);
     } catch (RuntimeException | Error e) {
-      // The end of the engine. Whatever of the batch is still in the ring, its sender knows.
+      // This failure stops the engine. The sender is notified here, whether or not the batch is
+      // still in the ring.
       next.receipt().completeExceptionally(LogDevice.failureOf(e));
       throw e;
     }
     return true;
   }
 
-  /** If there will be no next segment, the end of this one is for decisions and offsets. */
+  /**
+   * If no next segment can be created, the end of the active segment is reserved for decisions and offsets.
+   */
   private boolean hasRoom(Submission next) {
     long reserve = (tail.active().end() - tail.active().base()) / RESERVED_PART;
     return tail.hasRoom(next.frameBytes() + reserve)
@@ -231,8 +254,7 @@ final class Sequencer {
   }
 
   /**
-   * The time in the frame's header. A frame of nothing but messages of another store is as old as
-   * they are, so that retention finds its segment old enough when they are.
+   * Returns the time for the frame header. A frame that contains only restored messages takes their time, so that retention expires its segment by the age of the messages.
    */
   private long frameTimeMs(Submission batch) {
     return isRestored(batch.ops().getFirst())
@@ -246,7 +268,9 @@ final class Sequencer {
     return op instanceof Op.Append append && append.isRestored();
   }
 
-  /** Decides the records in order; the outcomes are one per mutation. */
+  /**
+   * Decides the records in order, and returns one outcome per mutation.
+   */
   private List<Outcome> decideOps(
       Submission batch, FrameSealer sealer, int frameAt, List<Effect> effects) {
     List<Outcome> outcomes = new ArrayList<>(Math.max(batch.mutations().size(), 1));

@@ -4,8 +4,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.log.Ring;
 
 /**
- * Store time: it never goes back, and no batch is older than its sender knows. The clock is read
- * once for all batches that were in the ring by then. Sequencer only.
+ * Provides the store time, which never decreases and is never earlier than the submission of a batch. The clock is read once for all batches that are in the ring at that moment. Sequencer only.
  */
 final class StoreClock {
 
@@ -14,22 +13,29 @@ final class StoreClock {
   private long nowMs;
   private long readFor;
 
-  /** Begins at the store time of the last frame, milliseconds since the epoch. */
+  /**
+   * Starts at the store time of the last frame, in milliseconds since the epoch.
+   */
   StoreClock(Ring<?> ring, TimeSource time, long nowMs) {
     this.ring = ring;
     this.time = time;
     this.nowMs = nowMs;
   }
 
-  /** Store time of the last batch taken. */
+  /**
+   * Returns the store time of the last batch taken.
+   */
   long nowMs() {
     return nowMs;
   }
 
-  /** The batch at the head of the ring is taken next. */
+  /**
+   * Updates the time for the batch at the head of the ring, which is taken next.
+   */
   void take() {
     if (ring.head() >= readFor) {
-      // In this order: what comes in between has the clock read again.
+      // The position is read before the clock, so that a batch that arrives in between causes
+      // another clock read.
       readFor = ring.claimed();
       notBefore(time.nowMs());
     }

@@ -9,16 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch on its way through the ring.
- *
- * @param mutations what the caller wrote; empty for a cleaner's frame
+ * A batch that is passing through the ring.
+ * @param mutations the caller's mutations; empty for a frame of the cleaner
  * @param ops the records of the frame
- * @param claimBytes room taken in the ring
- * @param frameBytes size of the frame
- * @param external the frame, if it was too big for the ring
- * @param sync true if the receipt waits for the device
- * @param patient true if the sync may wait for that of another batch
- * @param epoch of the leadership that it must be decided in; 0 for any
+ * @param claimBytes the space claimed in the ring
+ * @param frameBytes the size of the frame
+ * @param external the frame, if it is stored outside the ring
+ * @param sync whether the receipt waits for a sync
+ * @param patient whether the sync may be deferred to share that of another batch
+ * @param epoch the leader epoch in which the batch must be decided; 0 for any
  */
 record Submission(
     CompletableFuture<WriteReceipt> receipt,
@@ -31,10 +30,14 @@ record Submission(
     boolean patient,
     long epoch) {
 
-  /** Stands for the unused end of the ring. */
+  /**
+   * The entry that marks the unused end of the ring.
+   */
   static final Submission PADDING = empty(new CompletableFuture<>(), 0);
 
-  /** A claim that is given up: nothing is written. */
+  /**
+   * Returns the entry for an abandoned claim, for which nothing is written.
+   */
   static Submission empty(CompletableFuture<WriteReceipt> receipt, int claimBytes) {
     return new Submission(receipt, List.of(), List.of(), claimBytes, 0, null, false, false, 0);
   }

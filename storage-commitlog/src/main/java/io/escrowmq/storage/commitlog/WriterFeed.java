@@ -9,26 +9,32 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives sealed frames to the writer and wakes it when somebody waits for them. Batches that nobody
- * waits for share the sync of the next one: who commits a transaction begins another right after
- * it, and would wait for two syncs, one after the other. The one engine thread's.
+ * Passes sealed frames to the writer, and wakes the writer when a caller is waiting for them. A batch that no caller waits for shares the sync of the next batch: a producer that commits a transaction begins another right away, and would otherwise wait for two consecutive syncs. Confined to the engine thread.
  */
 final class WriterFeed {
 
-  /** How long a patient batch waits for another's sync while nothing else happens. */
+  /**
+   * How long a deferred sync waits for another batch while the engine is idle.
+   */
   private static final long PATIENCE_NANOS = 300_000;
 
-  /** The same where others come all the time and none of them asks for a sync. */
+  /**
+   * How many rounds a deferred sync waits while other batches keep arriving and none triggers a sync.
+   */
   private static final int MOST_PATIENT_ROUNDS = 16;
 
   private final Ring<Submission> ring;
   private final LogOutput output;
   private long handedOver;
 
-  /** Rounds since a batch was taken that waits for another's sync; 0 if none does. */
+  /**
+   * The number of rounds since a batch with a deferred sync was taken; 0 if there is none.
+   */
   private int patientRounds;
 
-  /** True if somebody waits for what the writer was given since it was woken. */
+  /**
+   * Whether a caller is waiting for frames submitted since the writer was last woken.
+   */
   private boolean urgent;
 
   WriterFeed(Ring<Submission> ring, LogOutput output) {
@@ -36,7 +42,9 @@ final class WriterFeed {
     this.output = output;
   }
 
-  /** Gives the writer a piece of the log. Everything before the ring's head belongs to it. */
+  /**
+   * Passes a log chunk to the writer. The chunk covers all ring space before the ring's head.
+   */
   void submit(
       Segment segment,
       long position,
@@ -49,27 +57,33 @@ final class WriterFeed {
         new LogWriter.Piece(segment, position, external, offset, length, handedOver, sync));
   }
 
-  /** Whether the batch asks for a sync of its own. */
+  /**
+   * Returns whether the batch triggers a sync of its own.
+   */
   boolean wantsSync(Submission batch) {
     if (batch.sync() && batch.patient()) {
       patientRounds = Math.max(1, patientRounds);
       return false;
     }
-    // The sync of this one is also that of all before it, without which it is not answered.
+    // This sync also covers all earlier batches, which must complete before this batch can.
     boolean sync = batch.sync() || patientRounds > 0;
     urgent = true;
     patientRounds = 0;
     return sync;
   }
 
-  /** A batch changed nothing. It is answered after those before it, also after patient ones. */
+  /**
+   * Handles a batch that changed nothing. It completes only after all earlier batches, including those with a deferred sync.
+   */
   void stoodBehind(Submission batch) {
     if (patientRounds > 0 && !batch.patient()) {
       patientRounds = MOST_PATIENT_ROUNDS;
     }
   }
 
-  /** Ends a round of the sequencer: what was given is on its way now, unless it can wait. */
+  /**
+   * Ends a round of the sequencer, and wakes the writer unless all submitted frames can wait.
+   */
   void endRound(LogTail tail, boolean taken) {
     if (handedOver < ring.head()) {
       submit(tail.active(), tail.position(), null, 0, 0, false);
@@ -83,16 +97,21 @@ final class WriterFeed {
     }
   }
 
-  /** How long the engine may sleep if nothing comes. */
+  /**
+   * Returns how long the engine thread may sleep if no batch arrives.
+   */
   long idleNanos() {
     return patientRounds == 0 ? EngineThread.IDLE_NANOS : PATIENCE_NANOS;
   }
 
-  /** Has the patient batches synced: nobody else asked for it. */
+  /**
+   * Requests the deferred sync, because no other batch has triggered one.
+   */
   void endPatience(LogTail tail) {
     if (patientRounds > 0) {
       patientRounds = 0;
-      // Behind them in the queue, so that it covers them whatever the writer does now.
+      // The request is queued after the deferred batches, so it covers them regardless of the
+      // writer's progress.
       submit(tail.active(), tail.position(), null, 0, 0, true);
       output.wake();
     }

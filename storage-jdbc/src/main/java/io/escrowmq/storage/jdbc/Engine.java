@@ -53,7 +53,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The running parts of a store and their order of starting and stopping. */
+/**
+ * Holds the running components of a store, and starts and stops them in the right order.
+ */
 final class Engine implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
@@ -112,7 +114,9 @@ final class Engine implements AutoCloseable {
             Thread.ofPlatform().daemon().name("jdbc-storage-caretaker").factory());
   }
 
-  /** Opens the store; throws {@code Unavailable} if it or its database cannot be had. */
+  /**
+   * Opens the store. Throws {@code Unavailable} if the store is in use or its database is unreachable.
+   */
   static Engine open(StorageSettings settings, StorageContext context, Connections connections) {
     StoreLock lock = connections.embedded() ? StoreLock.take(settings.directory()) : null;
     JdbcOptions options = connections.options();
@@ -155,12 +159,14 @@ final class Engine implements AutoCloseable {
         new JdbcSnapshots(connections, cache.buckets(), cache.decisions(), receipts));
   }
 
-  /** A table in which applications leave messages beside the store's own tables. */
+  /**
+   * Returns the intake table in the store's own database, if the dialect supports one.
+   */
   Optional<StoreIntake> intake(IntakeScope scope) {
     if (!connections.dialect().intake().inStore()) {
       return Optional.empty();
     }
-    // All shards of a cluster move the rows of one table, each its part.
+    // All shards of a cluster move rows from the same table, each its own part.
     String owner = connections.shard().map(shard -> IntakeRows.ownerIn(shard.cluster())).orElse("");
     IntakeRows rows = new IntakeRows(readers, scope, owner, time);
     return Optional.of(new JdbcStoreIntake(this::submit, rows, new IntakeBell(rows, connections)));
@@ -177,7 +183,9 @@ final class Engine implements AutoCloseable {
     return receipt;
   }
 
-  /** Hands a batch to the writer. If it throws, nothing happened. */
+  /**
+   * Submits a batch to the writer. If this method throws, nothing was written.
+   */
   void submit(PreparedBatch batch, CompletableFuture<WriteReceipt> receipt) {
     if (condition.isDown() && !jobs.isClosed()) {
       throw SqlFailure.notWritten(condition.reason());
@@ -189,7 +197,7 @@ final class Engine implements AutoCloseable {
   public void close() {
     boolean first = jobs.close();
     Threads.awaitEnd(writer);
-    // What is still to be closed may wait too.
+    // Clears the interrupt flag, because closing the remaining components may also block.
     boolean interrupted = Thread.interrupted();
     if (first) {
       caretaker.shutdownNow();
@@ -220,11 +228,13 @@ final class Engine implements AutoCloseable {
     try {
       maintenance.retain();
     } catch (StorageException e) {
-      LOG.info("the retention waits for its next turn: {}", e.getMessage());
+      LOG.info("the retention failed and will be retried at its next run: {}", e.getMessage());
     }
   }
 
-  /** Waits a while for a server that is just going away; by the clock that its process follows. */
+  /**
+   * Acquires ownership of the store, waiting for a limited time for a server that is shutting down. Uses the system clock, which that server's process also follows.
+   */
   private static WriterSession own(StoreClaim claim, OwnerCache cache) throws SQLException {
     TimeSource real = TimeSource.system();
     long patienceNs = TimeUnit.MILLISECONDS.toNanos(claim.connections().options().ownTimeoutMs());

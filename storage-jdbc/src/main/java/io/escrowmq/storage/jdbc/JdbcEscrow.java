@@ -22,7 +22,9 @@ import java.util.Optional;
 import org.jdbi.v3.core.mapper.RowMapper;
 import org.jdbi.v3.core.statement.StatementContext;
 
-/** Reads of held messages, all from the database. */
+/**
+ * Reads held messages. All reads go to the database.
+ */
 record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
 
   private static final String ENTRY =
@@ -48,7 +50,7 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
 
   @Override
   public HoldStatus status(HoldId id) {
-    // In this order: a hold that is decided in between is found as a decision.
+    // The order matters: a hold that is decided between the two queries is found as a decision.
     Optional<Integer> held =
         readers.read(handle ->
             handle
@@ -122,7 +124,9 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
     return page(ENTRY + "where kind = ? ", kind.code(), after, limit, this::entry);
   }
 
-  /** The database looks through the column of keys, so that only what may match comes here. */
+  /**
+   * Filters on the column of keys in the database, so that only possible matches are transferred.
+   */
   @Override
   public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int look) {
     String stretch = "where kind = ? and hold_id " + (after.isEmpty() ? ">= ? " : "> ? ");
@@ -169,7 +173,9 @@ record JdbcEscrow(Reads readers, OwnerCache cache) implements Escrow {
         (row, _) -> new DecidedHold(Ids.read(row, "hold_id"), Decisions.read(row)));
   }
 
-  /** Rows in the order of their ids, of those that a condition with one parameter is true for. */
+  /**
+   * Returns a page of rows in id order that satisfy a condition with one parameter.
+   */
   private <T> List<T> page(
       String select, Object value, Optional<HoldId> after, int limit, RowMapper<T> mapper) {
     String order = "order by hold_id fetch first ? rows only";

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Look-ups by key and unique id. Positions rise with store time, so they are the order. */
+/**
+ * Looks up messages by key and by unique id. Results are ordered by position, which increases with the store time.
+ */
 record JdbcIndex(Readers readers, Heads heads) implements MessageIndex {
 
   private static final String FIND =

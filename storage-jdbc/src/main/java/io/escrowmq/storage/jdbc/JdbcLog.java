@@ -30,8 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.statement.Query;
 
 /**
- * Reads of visible messages: bounds and the newest messages from memory, the others from the
- * database. Safe on virtual threads.
+ * Reads visible messages. Bounds and the newest messages come from memory, all others from the database. Safe on virtual threads.
  */
 final class JdbcLog implements MessageLog {
 
@@ -39,10 +38,14 @@ final class JdbcLog implements MessageLog {
   private static final int MOST_ATTEMPTS = 5_000;
   private static final long RACE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** Bodies up to this size always come with their rows, bytes. */
+  /**
+   * Bodies of up to this many bytes are always fetched with their rows.
+   */
   private static final int SMALL_BYTES = 4096;
 
-  /** The message columns; a body over a size stays in the database. */
+  /**
+   * Selects the message columns. A body above a given size is not fetched.
+   */
   private static final String PAGE =
       "select queue_offset, position, store_ms, "
           + Records.COLUMNS.replaceFirst(
@@ -89,7 +92,7 @@ final class JdbcLog implements MessageLog {
       if (!messages.isEmpty() && messages.getFirst().queueOffset() == fromOffset) {
         return MessageBatch.owned(messages, bounds);
       }
-      // Trimmed in between; the new bounds are about to be published.
+      // The queue was trimmed concurrently, and the new bounds are about to be published.
       LockSupport.parkNanos(RACE_NS);
     }
     throw new StorageException.Corrupt(
@@ -113,7 +116,7 @@ final class JdbcLog implements MessageLog {
           long high = head.next();
           while (low < high) {
             long middle = (low + high) >>> 1;
-            // A message that is gone meanwhile was too old in any case.
+            // A message that was deleted in the meantime was too old in any case.
             boolean older =
                 handle
                     .select(STORE_TIME, head.id(), middle)
@@ -147,7 +150,9 @@ final class JdbcLog implements MessageLog {
     return receipts.add(listener);
   }
 
-  /** Looks in the bucket where an earlier offset was found; if that has no more, in all others. */
+  /**
+   * Reads from the bucket in which an earlier offset was found and, if that bucket has no more messages, from the others.
+   */
   private List<Message> read(QueueId queue, QueueHead head, long from, ReadLimits limits) {
     Optional<Bucket> bucket = finder.of(queue, from);
     if (bucket.isPresent()) {
@@ -158,7 +163,7 @@ final class JdbcLog implements MessageLog {
           return found;
         }
       } catch (StorageException.Unavailable e) {
-        // Dropped in between.
+        // The bucket was dropped concurrently.
         if (!SqlFailure.isMissingTable(e.getCause())) {
           throw e;
         }
@@ -173,7 +178,9 @@ final class JdbcLog implements MessageLog {
     return found;
   }
 
-  /** Reads rows until a limit, and a second time where the first body was too large for that. */
+  /**
+   * Reads rows up to the limits, and reads again if the first body was too large to be fetched.
+   */
   private List<Message> read(
       String sql, QueueId queue, QueueHead head, long from, ReadLimits limits) {
     int bytes = Math.min(limits.maxBytes(), MOST_BYTES);
@@ -188,8 +195,7 @@ final class JdbcLog implements MessageLog {
   }
 
   /**
-   * One answer. The driver keeps all rows of a query in memory: rows times the largest body that
-   * comes with its row must stay near the limit, whatever the sizes of the messages.
+   * The result of one read. The driver keeps all rows of a query in memory, so the number of rows times the largest fetched body must stay near the byte limit, whatever the sizes of the messages.
    */
   private final class Page {
     private final String select;
@@ -209,7 +215,8 @@ final class JdbcLog implements MessageLog {
     }
 
     private void read(int rows, int mostBodyBytes) {
-      // Offsets have no gaps: no plan, however bad its guess, reads more rows than wanted.
+      // Offsets have no gaps, so this upper bound keeps even a bad query plan from reading more
+      // rows than requested.
       long to = Math.min(head.next(), from + rows);
       readers.read(handle -> {
         try (Query query = handle.select(select, mostBodyBytes, head.id(), from, to, rows)) {

@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jdbi.v3.core.mapper.RowMapper;
 
-/** Retention, verification, figures. */
+/**
+ * Implements retention, verification and statistics.
+ */
 record JdbcMaintenance(
     Readers readers, OwnerCache cache, JobQueue jobs, StoreCondition condition, Caretaker caretaker)
     implements Maintenance {
@@ -46,7 +48,9 @@ record JdbcMaintenance(
     return Optional.of(caretaker.clock());
   }
 
-  /** The database bounds the work of its own restart. */
+  /**
+   * Does nothing, because the database bounds its own recovery time.
+   */
   @Override
   public void checkpoint() {
     readers.checkOpen();
@@ -105,7 +109,8 @@ record JdbcMaintenance(
         handle
             .select(MESSAGES, after, PAGE)
             .map((row, context) -> {
-              // Its own checksum, which a message with one of its sender's has besides.
+              // Compares with the engine's own checksum, which is also stored for a message that
+              // carries its sender's checksum.
               Message message = stamped.map(row, context);
               boolean intact = Message.crcOf(message.body()) == row.getInt("body_crc");
               return new Checked(message.position(), message.size(), intact);

@@ -31,9 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A database that several servers share. The tables of leases and servers are in the schema that
- * the URL names; shard {@code n} is a store in the schema beside it whose name ends in {@code _n}.
- * Thread-safe.
+ * A database that several servers share. The tables of leases and servers are in the schema that the URL names. Shard {@code n} is a store in a sibling schema whose name ends in {@code _n}. Thread-safe.
  */
 final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister {
 
@@ -60,9 +58,8 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   /**
-   * Connects and creates what is missing: shared tables, schemas, leases.
-   *
-   * @throws StorageException.Unavailable if the database cannot be had
+   * Connects, and creates any missing shared tables, schemas and leases.
+   * @throws StorageException.Unavailable if the database is unreachable
    */
   static JdbcSharedStore connect(StorageSettings settings, StorageContext context, int shards) {
     PreparedBatch.requireKnown(settings.durability());
@@ -98,9 +95,7 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   }
 
   /**
-   * Servers that start together make what is missing one after the other: the history of the
-   * migration fails if another session makes it at the same moment. The lock ends with the
-   * connection.
+   * Acquires the setup lock, so that servers that start together create missing objects one at a time. Creating the migration history fails if another session creates it concurrently. The lock is released with the connection.
    */
   private static void takeTurn(Handle handle, SessionLocks locks, TimeSource time)
       throws SQLException {
@@ -113,7 +108,9 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     }
   }
 
-  /** Parts are never taken away: who names fewer means another cluster, or made a mistake. */
+  /**
+   * Checks the configured number of shards. Shards are never removed, so a smaller number means a different cluster or a mistake.
+   */
   private void compare(int known, int wanted) {
     String others = String.join(", ", servers().stream().map(ServerState::name).toList());
     if (known > wanted) {
@@ -152,7 +149,9 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     }
   }
 
-  /** Makes something, unless another server is just doing so. */
+  /**
+   * Executes a statement that creates something, and ignores the duplicate if another server created it concurrently.
+   */
   private static void make(Handle handle, String statement, Object... values) throws SQLException {
     try {
       int _ = SerializationFailures.repeated(() -> handle.execute(statement, values));
@@ -229,7 +228,7 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
 
   @Override
   public void leave(String server) {
-    // Servers that nobody missed for a day are forgotten on the way.
+    // Also deletes the rows of servers that expired more than a day ago.
     update(
         "delete from mq_server where server = ? or until_ms < " + clockMs + " - 86400000", server);
   }

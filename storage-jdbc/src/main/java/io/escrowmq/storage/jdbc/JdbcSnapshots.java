@@ -17,7 +17,9 @@ import io.escrowmq.storage.jdbc.writing.Receipts;
 import io.escrowmq.storage.jdbc.writing.TailCache;
 import java.util.function.Function;
 
-/** Reads the tables within one transaction, with heads of its own. */
+/**
+ * Provides snapshots by reading the tables within one transaction, with separate queue heads.
+ */
 record JdbcSnapshots(
     Connections connections, Buckets buckets, Decisions decisions, Receipts receipts)
     implements Snapshots.OfReads {

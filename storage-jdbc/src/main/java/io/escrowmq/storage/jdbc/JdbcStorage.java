@@ -37,7 +37,9 @@ public final class JdbcStorage extends AssembledStorage {
     return open(settings, context, connections(settings));
   }
 
-  /** True if the database has the tables of a store, of any version. */
+  /**
+   * Whether the database has the tables of a store, of any version.
+   */
   public static boolean exists(StorageSettings settings) {
     try {
       return new Schema(connections(settings), Schema.STORE).exists();

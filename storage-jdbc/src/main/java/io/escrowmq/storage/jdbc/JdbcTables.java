@@ -15,17 +15,23 @@ import java.util.Map;
 import java.util.Optional;
 import org.jdbi.v3.core.statement.StatementContext;
 
-/** Reads of table rows, all from the database. */
+/**
+ * Reads table rows. All reads go to the database.
+ */
 final class JdbcTables implements Tables {
 
-  /** Most keys of one statement. */
+  /**
+   * The maximum number of keys in one statement.
+   */
   private static final int KEYS_AT_ONCE = 512;
 
   private final Reads readers;
   private final String select;
   private final String nextName;
 
-  /** The rows of a store, in the table of this name. */
+  /**
+   * Creates a reader for the store's rows in the database table with this name.
+   */
   JdbcTables(Reads readers, String rows) {
     this.readers = readers;
     this.nextName =
@@ -51,7 +57,8 @@ final class JdbcTables implements Tables {
       List<byte[]> some = new ArrayList<>();
       keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE))
           .forEach(key -> some.add(key.toArray()));
-      // Drivers and databases keep a plan for each text of a statement: let there be few.
+      // Pads the list to a power of two, because drivers and databases cache a plan for each
+      // distinct statement text.
       while (Integer.bitCount(some.size()) != 1) {
         some.add(some.getFirst());
       }
@@ -90,7 +97,7 @@ final class JdbcTables implements Tables {
   @Override
   public List<String> names() {
     List<String> names = new ArrayList<>();
-    // One step per table; a "distinct" would read every row.
+    // One query per table name, because a "distinct" would read every row.
     List<String> next = nameAfter("");
     while (!next.isEmpty()) {
       names.addAll(next);
@@ -104,7 +111,9 @@ final class JdbcTables implements Tables {
     return readers.read(handle -> handle.select(nextName, table).mapTo(String.class).list());
   }
 
-  /** The first key after all that begin with the prefix; empty if there is none. */
+  /**
+   * Returns the first key after all keys with the prefix; empty if there is none.
+   */
   private static Optional<Bytes> successor(Bytes prefix) {
     byte[] bytes = prefix.toArray();
     for (int i = bytes.length - 1; i >= 0; i--) {

@@ -6,9 +6,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
-/** Keeps a second server away from an embedded database. The lock dies with its process. */
+/**
+ * Keeps a second server from opening an embedded database. The lock is released when its process ends.
+ */
 record StoreLock(DirectoryLock lock) implements AutoCloseable {
-  /** Locks the directory; throws {@code Unavailable} if somebody else has it. */
+  /**
+   * Locks the directory. Throws {@code Unavailable} if another process holds the lock.
+   */
   static StoreLock take(Path directory) {
     try {
       return new StoreLock(DirectoryLock.take(directory));

@@ -1,29 +1,5 @@
 /**
- * The storage engine on a relational database: the same contract as the commitlog, kept in tables
- * that a database administrator can read, back up and audit.
- *
- * <p><b>Where to start.</b> {@code JdbcStorage} puts the parts together. A write goes {@code
- * JobQueue} (prepared on the caller's thread) to {@code Writer} (one thread; takes everything that
- * is pending as one group) to {@code GroupWork} (what each batch means, judged against rows read in
- * the same transaction) to {@code Flush} (the group as a few set-based statements) to one commit.
- * {@code WriterSession} is the writer's connection with the ownership that comes with it: every
- * transaction adds the row of its group to {@code mq_group} ({@code GroupLog}), which fails if the
- * store went on without this server (a server that lost the store cannot write) and which tells
- * after a lost connection whether the commit happened. Reads go through {@code Readers}, a
- * connection pool; bounds of queues ({@code Heads}) and the newest messages ({@code TailCache})
- * come from memory. {@code Watchdog} answers writes while the database hangs.
- *
- * <p>On PostgreSQL messages are kept in partitions ({@code Bucket}): {@code Rotation} makes the
- * next one and lets the writer go on there, {@code Caretaker} drops the oldest whole, {@code
- * BucketFinder} spares readers the others.
- *
- * <p>No row is updated by every commit, and no look begins among rows that were deleted: while
- * somebody's old snapshot is open, the database keeps every old row version, and both would become
- * slower from minute to minute.
- *
- * <p>The packages, each of which knows only those named before it: {@code rows}, {@code database}
- * (what differs between databases is in a {@code Dialect}), {@code buckets}, then {@code writing}
- * and {@code intake}, then this one. The tables are described in {@code docs/formats/jdbc.md}.
+ * The storage engine for relational databases. It has the same contract as the commitlog, with tables that a database administrator can read, back up and audit. <p><b>Where to start.</b> {@code JdbcStorage} assembles the components. A write is prepared on the caller's thread and enters {@code JobQueue}. {@code Writer}, a single thread, takes all pending writes as one group. {@code GroupWork} evaluates each batch against rows read in the same transaction, and {@code Flush} writes the group with a few set-based statements and one commit. {@code WriterSession} is the writer's connection and represents ownership of the store. Every transaction adds the row of its group to {@code mq_group} ({@code GroupLog}). That insert fails if another server has advanced the store, which fences a former owner, and after a lost connection the row shows whether the commit happened. Reads go through {@code Readers}, a connection pool; queue bounds ({@code Heads}) and the newest messages ({@code TailCache}) come from memory. {@code Watchdog} fails writes while the database hangs. <p>On PostgreSQL, messages are stored in partitions ({@code Bucket}). {@code Rotation} creates the next one and switches the writer to it, {@code Caretaker} drops the oldest as a whole, and {@code BucketFinder} directs readers to the right one. <p>No row is updated by every commit, and no scan starts among deleted rows. While any old snapshot is open, the database retains every old row version, so both would become slower by the minute. <p>Each package depends only on those named before it: {@code rows}, {@code database} (where a {@code Dialect} holds the differences between databases), {@code buckets}, then {@code writing} and {@code intake}, then this one. The tables are described in {@code docs/formats/jdbc.md}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc;

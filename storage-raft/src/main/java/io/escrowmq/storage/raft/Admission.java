@@ -19,9 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether a member may vote. An empty one may have lost its disk, with entries it confirmed and
- * votes it gave, and must not vote as if new. So a group is founded only when all say that they
- * have nothing; else the leader removes an empty member, and adds it again when it has the log.
+ * Decides whether this member may vote. An empty member may have lost its disk, together with entries that it acknowledged and votes that it cast, so it must not vote as if it were new. A group is therefore bootstrapped only if all members report that they have no data. Otherwise the leader removes the empty member, and adds it again once it has the log.
  */
 final class Admission {
 
@@ -36,7 +34,9 @@ final class Admission {
   private final Path file;
   private long askedNanos;
 
-  /** Lists up to this one may lack this member because they are older than its admission. */
+  /**
+   * Member lists up to this version may lack this member only because they predate its admission.
+   */
   private long admittedVersion;
 
   private volatile boolean ready;
@@ -44,21 +44,35 @@ final class Admission {
   private volatile @Nullable Outside outside;
   private volatile String waitsFor = "";
 
-  /** What a member is, as its file says. */
+  /**
+   * The member's status, as recorded in its file.
+   */
   private enum Standing {
-    /** One of those who founded the group, or were added to it. */
+    /**
+     * The member bootstrapped the group, or was added to it.
+     */
     VOTER,
-    /** Removed by the leader, or new, and not added yet. */
+    /**
+     * The member is new or was removed by the leader, and has not been added yet.
+     */
     JOINING,
-    /** It was a member, and is none any more. */
+    /**
+     * The member has been removed from the group.
+     */
     REMOVED
   }
 
-  /** Why a member has no part in the group. */
+  /**
+   * The reason why a member does not participate in the group.
+   */
   enum Outside {
-    /** The others have a store, and nobody added this member to them. */
+    /**
+     * The other members have a store, and this member has not been added to them.
+     */
     NOT_ADDED,
-    /** It was removed, and has the store still. */
+    /**
+     * The member was removed, but still has its store.
+     */
     REMOVED
   }
 
@@ -69,7 +83,9 @@ final class Admission {
     this.file = settings.directory().resolve("member");
   }
 
-  /** True if this member was in the group before, or has decided to found it. */
+  /**
+   * Whether this member has been in the group before, or has decided to bootstrap it.
+   */
   boolean isReady() {
     return ready || Files.exists(file);
   }
@@ -78,14 +94,15 @@ final class Admission {
     return Files.exists(file);
   }
 
-  /** What keeps this member out, for those who look why nothing moves; empty if nothing does. */
+  /**
+   * Returns the condition that this member is waiting for, or an empty string if there is none. For diagnostics.
+   */
   String waitsFor() {
     return waitsFor;
   }
 
   /**
-   * Asks the others once, for the configuration to begin with: everybody, or nobody for one that
-   * joins; empty if they have to be asked again. Throws if this member cannot be a witness as set.
+   * Queries the other members once and returns the initial Raft configuration: all members, or none for a joining member. Returns empty if the query must be repeated. Throws if this member cannot be a witness as configured.
    */
   Optional<Configuration> ask() throws IOException {
     checkWitness();
@@ -107,7 +124,9 @@ final class Admission {
     return Optional.of(joining ? new Configuration() : settings.configuration());
   }
 
-  /** Nothing is wrong with a member that is to have a store. */
+  /**
+   * Checks the witness setting. A member with a store always passes.
+   */
   private void checkWitness() {
     if (!settings.isWitness()) {
       return;
@@ -132,12 +151,16 @@ final class Admission {
         });
   }
 
-  /** Something else than the others' answers keeps this member out. */
+  /**
+   * Records a reason for waiting other than the other members' responses.
+   */
   void waitFor(String what) {
     waitsFor = what;
   }
 
-  /** This member has begun the group alone, with what it has. */
+  /**
+   * Records that this member has bootstrapped the group alone, with its existing data.
+   */
   void begun() throws IOException {
     write(Standing.VOTER);
   }
@@ -151,13 +174,12 @@ final class Admission {
       outside = Outside.REMOVED;
       joining = false;
       waitsFor = "nothing: this member was removed";
-      log.warn("{} goes on without this member, which was removed", settings.group());
+      log.warn("{} continues without this member, which was removed", settings.group());
     }
   }
 
   /**
-   * True if this member was removed, and has to close. Asks the others now and then once it is off
-   * the list: until they go on without it, its vote may be needed.
+   * Whether this member was removed and must close. Once the member is off the list, this method periodically queries the leader, because the member's vote may be needed until the others have completed the change.
    */
   boolean isRemoved() throws IOException {
     boolean listed = settings.list().now().version() <= admittedVersion || includesSelf();
@@ -181,12 +203,16 @@ final class Admission {
     return due;
   }
 
-  /** True while the group does not have this member among its voters. */
+  /**
+   * Whether this member is not yet among the group's voters.
+   */
   boolean isJoining() {
     return joining;
   }
 
-  /** Asks to be added, now and then: what was asked for may take the leader a while. */
+  /**
+   * Periodically asks the leader to add this member as a voter, which may take the leader some time.
+   */
   void askToBeAdded() throws IOException {
     if (includesSelf() && isTimeToAsk()) {
       waitsFor = "the leader to add this member";
@@ -201,7 +227,7 @@ final class Admission {
 
   private Optional<Standing> askOthers() {
     if (outside == Outside.NOT_ADDED && !isTimeToAsk()) {
-      return Optional.empty(); // it waits for people
+      return Optional.empty(); // waiting for an operator
     }
     List<String> silent = new ArrayList<>();
     List<History> others = histories(silent);
@@ -211,16 +237,18 @@ final class Admission {
       return rejoin();
     }
     if (!silent.isEmpty() && !entries) {
-      waitsFor = "members that must be there when a group is founded: " + silent;
+      waitsFor = "members that must be reachable to bootstrap the group: " + silent;
       return Optional.empty();
     }
-    ready = true; // nobody had anything, and nobody begins without this member
+    ready = true; // no member had data, and none starts without this member
     boolean allReady = others.stream().allMatch(other -> other.ready() || other.entries());
     waitsFor = allReady ? "" : "the others to be ready";
     return allReady ? found() : Optional.empty();
   }
 
-  /** What the others say; adds those that say nothing. */
+  /**
+   * Returns the other members' histories, and adds the members that do not respond to the given list.
+   */
   private List<History> histories(List<String> silent) {
     List<History> histories = new ArrayList<>();
     for (Endpoint member : settings.members()) {
@@ -239,12 +267,12 @@ final class Admission {
   }
 
   private Optional<Standing> found() {
-    log.info("{} is founded by {}", settings.group(), settings.members());
+    log.info("{} is bootstrapped by {}", settings.group(), settings.members());
     return Optional.of(Standing.VOTER);
   }
 
   private Optional<Standing> rejoin() {
-    waitsFor = "the leader to remove what this member was";
+    waitsFor = "the leader to remove this member's former incarnation";
     Voters.JoinAnswer answer = askLeader(true);
     if (answer == Voters.JoinAnswer.NO_MEMBER) {
       waitToBeAdded();
@@ -254,14 +282,14 @@ final class Admission {
     }
     admittedVersion = settings.list().now().version();
     log.warn(
-        "{} exists and this member has nothing of it: it gets everything from the others",
+        "{} exists and this member has none of its data: it fetches everything from the" + " other members",
         settings.group());
     return Optional.of(Standing.JOINING);
   }
 
   private void waitToBeAdded() {
-    waitsFor = "somebody to add this member";
-    boolean isNews = outside == null && settings.shard() == 0; // the same for all shards
+    waitsFor = "an operator to add this member";
+    boolean isNews = outside == null && settings.shard() == 0; // the same for all shards, so log it only once
     outside = Outside.NOT_ADDED;
     if (isNews) {
       log.warn(
@@ -272,7 +300,9 @@ final class Admission {
     }
   }
 
-  /** Only the leader answers; null if nobody does. */
+  /**
+   * Sends a join request to the other members, of which only the leader responds. Returns null if none does.
+   */
   private Voters.@Nullable JoinAnswer askLeader(boolean empty) {
     String self = GroupSettings.peer(transport.self()).toString();
     MemberCall call = new MemberCall.Join(settings.shard(), self, empty);
@@ -295,7 +325,7 @@ final class Admission {
         return standing;
       }
     }
-    throw new IOException(file + " says nothing known: " + text);
+    throw new IOException(file + " contains an unknown status: " + text);
   }
 
   private void write(Standing standing) throws IOException {

@@ -15,19 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a store up to date where the library has dropped the entries: by another member's log, or
- * by a copy of its files first if that log begins later. For the library's thread.
+ * Brings a store up to date when JRaft has already dropped the entries that it lacks. Fetches another member's log, preceded by a copy of that member's files if its log starts too late. Runs on JRaft's thread.
  */
 record CatchUp(MemberStore store, OtherMembers others) {
 
   private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
 
-  /** If less is missing, the others may wait for this member, and the leader surely answers. */
+  /**
+   * Below this lag, the group may be waiting for this member, so the leader is asked first because it is sure to respond.
+   */
   private static final long MUCH_BYTES = 64 << 20;
 
   /**
-   * Returns when the store has everything up to the wanted state; throws if no member gives it. The
-   * leader, if known, is asked first for a little, and last for much: it has most to do.
+   * Returns when the store has reached the target state, and throws if no member can supply the data. The leader, if known, is asked first for a small gap and last for a large gap, because it is the busiest member.
    */
   void reach(ReplicaCheckpoint wanted, @Nullable PeerId leader) throws IOException {
     List<String> reasons = new ArrayList<>();
@@ -50,7 +50,7 @@ record CatchUp(MemberStore store, OtherMembers others) {
     ReplicaStore current = store.current();
     boolean later = current.lastCheckpoint().entry().index() >= wanted.entry().index();
     if (!later && current.end() >= wanted.end()) {
-      current.loaded(wanted); // a checkpoint of its own does not say that yet
+      current.loaded(wanted); // the store's own checkpoint does not record this yet
       return true;
     }
     return later;
@@ -76,7 +76,8 @@ record CatchUp(MemberStore store, OtherMembers others) {
       }
     }
     log.info("{} has its log from {} to {}", group, from, store.current().end());
-    // Else a start before the next regular checkpoint replays all of it, however much that is.
+    // Without a checkpoint, a restart before the next regular checkpoint would replay the whole
+    // fetched log, however large.
     store.add(open -> {
       ReplicaCheckpoint _ = open.checkpoint();
     });

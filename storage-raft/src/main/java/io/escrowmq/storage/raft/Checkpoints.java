@@ -6,8 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When a member writes a checkpoint: by bytes and time, because a number of entries says nothing
- * about the disk that they take. For the thread that cares for the node.
+ * Decides when a member writes a checkpoint, by bytes and by time, because an entry count says nothing about disk use. Used only by the member's maintenance thread.
  */
 final class Checkpoints {
 
@@ -27,7 +26,9 @@ final class Checkpoints {
     this.checkpointNanos = clock.nanos();
   }
 
-  /** Begins one if it is due, and does not wait for it; the bytes count from the opening on. */
+  /**
+   * Starts a checkpoint if one is due, without waiting for it. The byte count is cumulative since the member was opened.
+   */
   void writeIfDue(long appliedBytes) {
     long bytes = appliedBytes - checkpointedBytes;
     GroupSettings.Timing timing = settings.timing();
@@ -39,7 +40,7 @@ final class Checkpoints {
       node.snapshot(status -> {
         writing = false;
         if (!status.isOk()) {
-          log.info("{} made no checkpoint: {}", settings.group(), status.getErrorMsg());
+          log.info("{} failed to write a checkpoint: {}", settings.group(), status.getErrorMsg());
         }
       });
     }

@@ -16,8 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies of all shards from this member's {@code files}: it has all of them, whoever leads. Each
- * leader is asked first how far its log is agreed, and this member applies everything up to there.
+ * Takes snapshots of all shards from this member's {@code files}, which include every shard regardless of its leader. Each shard's leader is first asked for its commit index, and this member applies all entries up to that index.
  */
 record ClusterSnapshots(Path files, List<ShardGroup> groups) implements Snapshots.OfFiles {
 
@@ -61,7 +60,7 @@ record ClusterSnapshots(Path files, List<ShardGroup> groups) implements Snapshot
             .join();
     if (!status.isOk()) {
       throw StorageException.retriable(
-          group.settings().group() + " has no leader that says what is newest: " + status,
+          group.settings().group() + " has no leader that confirms the commit index: " + status,
           "Wait until './mq cluster status' says that all is well, and try again.");
     }
   }

@@ -9,12 +9,16 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the settings say of the members once these agreed on something else. Thread-safe. */
+/**
+ * Compares the configured members with the agreed member list, which takes precedence. Thread-safe.
+ */
 final class ConfiguredMembers {
 
   private static final Logger log = LoggerFactory.getLogger(ConfiguredMembers.class);
 
-  /** Members greet each other twice a second. */
+  /**
+   * How long to wait for a heartbeat from another member. Members exchange heartbeats twice a second.
+   */
   private static final Duration NEWS = Duration.ofSeconds(2);
 
   private final List<Endpoint> configured;
@@ -22,7 +26,9 @@ final class ConfiguredMembers {
   private final MemberList list;
   private long comparedVersion;
 
-  /** The configured members are for the first start, and to find the others. */
+  /**
+   * The configured members are used for the first start and to discover the other members.
+   */
   ConfiguredMembers(List<Endpoint> configured, Endpoint self, MemberList list) {
     this.configured = configured;
     this.self = self;
@@ -30,8 +36,7 @@ final class ConfiguredMembers {
   }
 
   /**
-   * A server that is its store's only member and has nothing of it may have lost its disk, and with
-   * it who the others are. They greet it; it must not begin an empty store beside theirs.
+   * Waits briefly for heartbeats from other members. A server that is configured as the only member and has no data may have lost its disk, and with it the member list. It must not start an empty store alongside the existing one.
    */
   void awaitOthers() {
     CountDownLatch news = new CountDownLatch(1);
@@ -45,20 +50,21 @@ final class ConfiguredMembers {
     }
   }
 
-  /** Says what to put into the settings, once at each start and after each change. */
+  /**
+   * Logs the setting to update if the lists differ, once at each start and after each change.
+   */
   synchronized void compare() {
     MemberList.Agreed now = list.now();
     if (now.version() == comparedVersion) {
       return;
     }
     comparedVersion = now.version();
-    boolean between = now.members().size() % 2 == 0; // one was removed and another one comes
+    boolean between = now.members().size() % 2 == 0; // a replacement is in progress: one member was removed and another will be added
     if (!between
         && now.members().contains(self)
         && !Set.copyOf(now.members()).equals(Set.copyOf(configured))) {
       log.warn(
-          "this server goes by the members that were agreed upon, not by its settings. Put there:"
-              + " escrowmq.storage.raft.members={}",
+          "this server uses the agreed member list instead of the one in its settings." + " Update them: escrowmq.storage.raft.members={}",
           now.names());
     }
   }

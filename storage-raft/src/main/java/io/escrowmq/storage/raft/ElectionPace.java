@@ -8,12 +8,7 @@ import io.escrowmq.storage.raft.library.MemberTimers;
 import io.escrowmq.storage.raft.library.SyncTimes;
 
 /**
- * How soon this member takes silence for a failure; never sooner than set, as others trust in that.
- * One whose own thread wakes up late cannot tell a dead leader from a busy machine: it waits
- * longer, also for its majority. Without a leader the next attempt comes soon; but the longer
- * members that hear each other elect none, the further apart they begin, so that candidates do not
- * take each other's votes for ever. One without room or with a slow disk leaves elections to
- * others, if there are any. For the thread that cares for the node.
+ * Adapts this member's election timeout. The timeout never drops below the configured value, on which other members rely. A member whose own thread wakes up late cannot distinguish a failed leader from a busy machine, so it waits longer, both for a leader and for its majority. Without a leader, the next election starts soon; but the longer connected members fail to elect one, the wider the random delay becomes, so that split votes do not repeat forever. A member with a full or slow disk lets other members start elections first. Used only by the member's maintenance thread.
  */
 final class ElectionPace {
 
@@ -21,13 +16,19 @@ final class ElectionPace {
   private static final int MOST_SPREAD_MS = 2_000;
   private static final int MOST_TIMES = 3;
 
-  /** In an election time-out. The questions of a {@link MajorityLease} count as well. */
+  /**
+   * The number of heartbeats per election timeout. The requests of a {@link MajorityLease} count as heartbeats too.
+   */
   private static final int HEARTBEATS = 5;
 
-  /** Delays that an answer meets on its way, each as long as this member's own. */
+  /**
+   * The number of scheduling delays that a response is assumed to meet, each as long as this member's own.
+   */
   private static final int DELAYS = 4;
 
-  /** What a delay counts a round later: a tenth after ten seconds. */
+  /**
+   * The decay of a recorded delay per round, which leaves a tenth after ten seconds.
+   */
   private static final double REMEMBERED = 0.97;
 
   private final LoyalNode node;
@@ -36,7 +37,9 @@ final class ElectionPace {
   private final int leastMs;
   private double longestDelayMs;
 
-  /** The second longest: a single one says that this process was paused, not that it is slow. */
+  /**
+   * The second-longest delay. A single long delay indicates a pause of this process rather than general slowness.
+   */
   private double delayMs;
 
   ElectionPace(LoyalNode node, NodeOptions options, SyncTimes syncs) {
@@ -52,7 +55,9 @@ final class ElectionPace {
     return syncs;
   }
 
-  /** Looks once; this thread woke up {@code lateMs} late. Who cannot lead lets others be first. */
+  /**
+   * Adjusts the timeouts, given that this thread woke up {@code lateMs} late. A member that cannot lead lets other members start elections first.
+   */
   void adapt(long lateMs, boolean canLead) {
     note((double) lateMs);
     boolean led = node.getLeaderId() != null;
@@ -62,7 +67,7 @@ final class ElectionPace {
     int current = options.getElectionTimeoutMs();
     if (wanted > current * 1.25 || wanted < current * 0.75) {
       raft.setElectionHeartbeatFactor(HEARTBEATS * wanted / leastMs);
-      node.resetElectionTimeoutMs(wanted); // begins to wait anew
+      node.resetElectionTimeoutMs(wanted); // restarts the election timer
     }
     MemberTimers.setReluctant(node.getNodeId(), !canLead || syncs.areSlow());
     long leaderlessMs = node.leaderless().toMillis();

@@ -9,17 +9,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How well a member can lead a shard, as it tells the others: why it refuses messages, if so;
- * whether it has taken them for a while; and how long a sync takes as a rule, 0 if unknown.
+ * How well a member can lead a shard, as reported to the other members: the reason why it rejects messages, if any; whether it has been accepting messages for a while; and its typical sync time, or 0 if unknown.
  */
 record Fitness(String refuses, boolean steady, int syncMs) {
 
-  /** Nothing is known against it. */
+  /**
+   * No problem is known.
+   */
   static final Fitness GOOD = new Fitness("", true, 0);
 
   private static final int MOST_CHARACTERS = 300;
 
-  /** Shorter syncs hold up nobody. */
+  /**
+   * Syncs up to this duration do not count as slow.
+   */
   private static final int SLOW_MS = 150;
 
   private static final int MUCH = 4;
@@ -32,24 +35,32 @@ record Fitness(String refuses, boolean steady, int syncMs) {
     return refuses.isEmpty();
   }
 
-  /** False if no other member can be better. */
+  /**
+   * Returns false if no other member can be better.
+   */
   boolean mayBeWorse() {
     return !takesMessages() || syncMs > SLOW_MS;
   }
 
-  /** Whether the other member would serve senders who are refused or held up here. */
+  /**
+   * Whether the other member would serve senders that this member rejects or delays.
+   */
   boolean isWorseThan(Fitness other) {
     return other.takesMessages()
         && (!takesMessages()
             || (syncMs > SLOW_MS && other.syncMs > 0 && syncMs > MUCH * other.syncMs));
   }
 
-  /** Whether a shard may go back to this member from the other one without coming again soon. */
+  /**
+   * Whether a shard can move back to this member from the other member without having to move again soon.
+   */
   boolean isSteadilyAsGoodAs(Fitness other) {
     return takesMessages() && steady && (syncMs <= SLOW_MS || syncMs <= 2 * other.syncMs);
   }
 
-  /** Smaller is better. */
+  /**
+   * Returns a rank; lower is better.
+   */
   int rank() {
     return takesMessages() ? steady ? 0 : 1 : 2;
   }
@@ -63,8 +74,7 @@ record Fitness(String refuses, boolean steady, int syncMs) {
   }
 
   /**
-   * Whether this member can lead. What was full a while ago may soon be so again, and does not
-   * count as steady: else a shard would go to and fro. One thread looks; others ask.
+   * Tracks this member's fitness. A member that was recently full may soon be full again and does not count as steady, so that a shard does not flap between members. One thread updates the fitness, and any thread may read it.
    */
   static final class Watch {
 
@@ -81,7 +91,9 @@ record Fitness(String refuses, boolean steady, int syncMs) {
       this.clock = clock;
     }
 
-    /** Looks once; the reason is why no messages are taken, if so. */
+    /**
+     * Updates the fitness. The argument is the reason why the member rejects messages, if any.
+     */
     void look(Optional<? extends StorageException> reason) {
       if (reason.isPresent()) {
         hasRefused = true;

@@ -7,9 +7,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 
 /**
- * Keeps a follower connected to the others. The library opens a connection when it first asks for a
- * vote, but does not ask through it yet: that election would fail, and clients wait for the next
- * one, also when a leader hands over in good order. For the thread that cares for the node.
+ * Keeps a follower connected to the other members. JRaft opens a connection when it first requests a vote, but does not use it for that request. That election would fail and clients would wait for the next, even during an orderly leadership transfer. Used only by the member's maintenance thread.
  */
 final class FollowerConnections {
 
@@ -27,7 +25,9 @@ final class FollowerConnections {
     this.lookedNanos = clock.nanos() - PAUSE.toNanos();
   }
 
-  /** Looks now and then; does not wait for a connection. */
+  /**
+   * Checks the connections periodically, without waiting for them to open.
+   */
   void keep() {
     long now = clock.nanos();
     if (now - lookedNanos < PAUSE.toNanos() || !(node instanceof NodeImpl connected)) {

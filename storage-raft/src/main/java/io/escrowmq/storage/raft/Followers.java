@@ -13,12 +13,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the other members are behind, in the shards that this one leads. A member was up to date
- * at a greeting if at the next one it has what the leader had then. Thread-safe.
+ * Tracks the lag of the other members in the shards that this member leads. A follower counts as caught up at one heartbeat if, at the next heartbeat, it has everything that the leader had at the first. Thread-safe.
  */
 final class Followers {
 
-  /** For those who read it; the library judges for itself who is there. */
+  /**
+   * Used only for reporting. JRaft detects failures independently.
+   */
   private static final Duration SILENCE = Duration.ofSeconds(6);
 
   private static final long UNKNOWN = -1;
@@ -32,8 +33,7 @@ final class Followers {
   private record Key(int shard, String member) {}
 
   /**
-   * The end of a member's log as it said last in this leadership, {@link #UNKNOWN} if never, and
-   * the leader's then; and when it last lacked nothing, or else the leadership began.
+   * A follower's last reported log end in this leadership, or {@link #UNKNOWN} if it has not reported, and the leader's log end at that time. Also the time at which the follower was last caught up, or else the start of the leadership.
    */
   private record Progress(
       long epoch, long end, long leaderEnd, long heardNanos, long currentNanos) {
@@ -75,7 +75,9 @@ final class Followers {
     return last != null && last.epoch() == epoch ? last : Progress.beginning(epoch, now);
   }
 
-  /** Whether a member lacked nothing so recently, in the shard that this one leads. */
+  /**
+   * Whether a member was caught up within the given time, in a shard that this member leads.
+   */
   boolean isCurrent(ShardGroup group, Endpoint member, Duration within) {
     Progress last = known.get(new Key(group.settings().shard(), member.toString()));
     return last != null
@@ -84,7 +86,9 @@ final class Followers {
         && clock.nanos() - last.currentNanos() < within.toNanos();
   }
 
-  /** The shards that this member leads, as it tells the others. */
+  /**
+   * Returns the shards that this member leads, as reported to the other members.
+   */
   List<MemberState.Led> led() {
     List<MemberState.Led> all = new ArrayList<>();
     for (ShardGroup group : groups) {
@@ -103,7 +107,9 @@ final class Followers {
     return all;
   }
 
-  /** Members, and who still has a vote and is none any more. */
+  /**
+   * Returns the other members, including removed members that still have a vote.
+   */
   private Stream<Endpoint> others(List<PeerId> voters) {
     return Stream.concat(members.now().members().stream(), voters.stream().map(PeerId::getEndpoint))
         .distinct()

@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * What a member of a shard's group is told: the settings of its commitlog, the directory of the
- * library's log, votes and snapshots, and what only a witness needs.
+ * The settings of one member of a shard's Raft group: the settings of its commitlog, the directory for JRaft's log, votes and snapshots, and the settings that only a witness needs.
  */
 record GroupSettings(
     int shard,
@@ -22,18 +21,24 @@ record GroupSettings(
     Timing timing,
     Optional<Witnessing> witness) {
 
-  /** Of a member with a store. */
+  /**
+   * Creates the settings of a member with a store.
+   */
   GroupSettings(int shard, MemberList list, StorageSettings store, Path directory, Timing timing) {
     this(shard, list, store, directory, timing, Optional.empty());
   }
 
-  /** With members that stay. */
+  /**
+   * Creates settings with a fixed member list.
+   */
   GroupSettings(
       int shard, List<Endpoint> members, StorageSettings store, Path directory, Timing timing) {
     this(shard, new MemberList(members), store, directory, timing);
   }
 
-  /** Whether this member has no store. */
+  /**
+   * Whether this member is a witness, which has no store.
+   */
   boolean isWitness() {
     return witness.isPresent();
   }
@@ -43,27 +48,31 @@ record GroupSettings(
   }
 
   /**
-   * How long a leader must be silent before another one is elected, and how much agreed log, or
-   * time while something changes, there is between two checkpoints.
+   * The election timeout, and the amount of committed log or the time (if anything changed) between two checkpoints.
    */
   record Timing(Duration election, long checkpointBytes, Duration checkpointInterval) {}
 
   /**
-   * How much log a witness keeps: up to {@code mostBytes} from {@code leastEnd} on, where that of
-   * the store with least of it ends; {@link #NEVER_HEARD} if one has never said it.
+   * The log retention of a witness: up to {@code mostBytes}, starting at {@code leastEnd}, the smallest log end among the stores. That value is {@link #NEVER_HEARD} if a store has never reported.
    */
   record Witnessing(long mostBytes, LongSupplier leastEnd) {
 
-    /** Such a store may lack everything. */
+    /**
+     * A store that has never reported may lack the entire log.
+     */
     static final long NEVER_HEARD = -1;
   }
 
-  /** The group's name for the library. */
+  /**
+   * Returns the group's name in JRaft.
+   */
   String group() {
     return "shard-" + shard;
   }
 
-  /** The member that leads if nothing speaks against it: one that can serve. */
+  /**
+   * Returns the preferred leader, which is always a member with a store.
+   */
   PeerId preferred() {
     List<Endpoint> stores = list.stores();
     return peer(stores.get(shard % stores.size()));

@@ -12,8 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A shard's lease belongs to the server that leads its group, and the epoch is the leadership's:
- * nobody can take it, nor keep it beyond that. Thread-safe.
+ * Derives shard leases from Raft leadership. A shard's lease belongs to the server that leads its group, and the lease's epoch is the Raft term. No other server can take the lease, and it cannot outlast the leadership. Thread-safe.
  */
 final class LeaderLeases implements ShardLeases {
 
@@ -24,12 +23,13 @@ final class LeaderLeases implements ShardLeases {
   private final Runnable onChange;
   private final Map<Integer, Held> held = new ConcurrentHashMap<>();
 
-  /** This server's newest lease of a shard; the address is empty while that is being opened. */
+  /**
+   * This server's newest lease of a shard. The address is empty while the shard is being opened.
+   */
   private record Held(ShardLease lease, String address, boolean released) {}
 
   /**
-   * A leader waits for its majority with {@code patience}. {@code successor} says who gets a shard
-   * that is given back, empty for who has most of the log; {@code onChange} does not block.
+   * A leader waits up to {@code patience} for its majority. {@code successor} selects the next leader of a released shard, or returns empty for the member with the longest log. {@code onChange} must not block.
    */
   LeaderLeases(
       List<ShardGroup> groups,
@@ -63,7 +63,9 @@ final class LeaderLeases implements ShardLeases {
     return states;
   }
 
-  /** A server that is gone is believed for a while; its successor knows better at once. */
+  /**
+   * Discards a stale lease if this server has since become the leader. A failed server's last report would otherwise be believed for a while.
+   */
   private ShardState unlessLedHereSince(ShardState state) {
     boolean since =
         groups
@@ -95,7 +97,9 @@ final class LeaderLeases implements ShardLeases {
     return taken ? Optional.of(next.lease()) : Optional.empty();
   }
 
-  /** A majority has confirmed this leader just now, in that very epoch. */
+  /**
+   * Succeeds only if a majority has just confirmed this leader in the lease's epoch.
+   */
   @Override
   public boolean renew(ShardLease lease, String address, Duration timeToLive) {
     ShardGroup group = groups.get(lease.shard());
@@ -117,7 +121,9 @@ final class LeaderLeases implements ShardLeases {
     return leads;
   }
 
-  /** Hands the leadership over: no server takes an epoch twice. */
+  /**
+   * Transfers the leadership, because no server may acquire the same epoch twice.
+   */
   @Override
   public void release(ShardLease lease) {
     Held before = held.get(lease.shard());
@@ -129,7 +135,9 @@ final class LeaderLeases implements ShardLeases {
     }
   }
 
-  /** This server's part in each shard, for the others. */
+  /**
+   * Returns this server's status in each shard, for reporting to the other members.
+   */
   List<MemberState.Standing> standings() {
     List<MemberState.Standing> all = new ArrayList<>();
     for (int shard = 0; shard < groups.size(); shard++) {

@@ -20,17 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a shard's log, and one copy of its files at a time: whoever asks last has it. An unused
- * copy is deleted, because it keeps the room of what expires meanwhile. Thread-safe.
+ * Serves a shard's log to other members, and one copy of its files at a time, which belongs to the latest requester. An unused copy is deleted, because it pins the disk space of data that expires in the meantime. Thread-safe.
  */
 final class LogRanges {
 
   private static final Logger log = LoggerFactory.getLogger(LogRanges.class);
 
-  /** Nobody gets more at once. */
+  /**
+   * The maximum size of one response.
+   */
   private static final int MOST_BYTES = 16 << 20;
 
-  /** Whoever fetches a copy asks for a part every moment. */
+  /**
+   * A copy counts as unused after this time, because an active requester fetches parts continuously.
+   */
   private static final Duration UNUSED = Duration.ofMinutes(5);
 
   private final Path folder;
@@ -40,17 +43,23 @@ final class LogRanges {
 
   private volatile long usedNanos;
 
-  /** An earlier process may have left one. */
+  /**
+   * Initially true, because an earlier process may have left a copy behind.
+   */
   private volatile boolean exists = true;
 
-  /** The folder is for the copy, in the file system of the store. */
+  /**
+   * The folder holds the copy, and must be in the store's file system.
+   */
   LogRanges(Path folder, TimeSource clock) {
     this.folder = folder;
     this.clock = clock;
     this.usedNanos = clock.nanos() - UNUSED.toNanos();
   }
 
-  /** The log from there on; an empty piece where the log begins if that is later. */
+  /**
+   * Reads the log from the requested position. If the log starts later, returns an empty chunk at the log's start.
+   */
   byte[] read(ReplicaStore store, MemberCall.ReadLog call) {
     long first = store.first();
     ByteBuffer piece =
@@ -63,7 +72,9 @@ final class LogRanges {
     return bytes;
   }
 
-  /** Makes a copy. */
+  /**
+   * Creates a copy of the store's files.
+   */
   synchronized CopyList begin(ReplicaStore store) throws IOException {
     delete();
     try {
@@ -81,7 +92,7 @@ final class LogRanges {
   synchronized byte[] read(MemberCall.ReadCopy call) throws IOException {
     CopyList made = current;
     if (made == null || made.copy() != call.copy()) {
-      throw new IOException("that copy is gone, another member has asked for one");
+      throw new IOException("the copy no longer exists, because another member has requested a new one");
     }
     Long size = made.files().get(call.file());
     if (size == null || call.bytes() < 0 || call.bytes() > MOST_BYTES) {
@@ -91,7 +102,7 @@ final class LogRanges {
     ByteBuffer part = ByteBuffer.allocate(call.bytes());
     try (FileChannel in = FileChannel.open(folder.resolve(call.file()), StandardOpenOption.READ)) {
       while (part.hasRemaining() && in.read(part, call.offset() + part.position()) > 0) {
-        // reads on
+        // keep reading
       }
     }
     if (part.hasRemaining()) {
@@ -100,7 +111,9 @@ final class LogRanges {
     return part.array();
   }
 
-  /** Deletes the copy if it is still the one. */
+  /**
+   * Deletes the copy if it is still the current copy.
+   */
   synchronized void end(long copy) throws IOException {
     CopyList made = current;
     if (made != null && made.copy() == copy) {
@@ -108,7 +121,9 @@ final class LogRanges {
     }
   }
 
-  /** Deletes a copy that nobody has read from for long; returns at once. */
+  /**
+   * Deletes a copy that has not been read for a long time. Returns immediately.
+   */
   void endUnused() {
     if (exists && isUnused()) {
       var _ = Thread.ofVirtual().name("unused-copy").start(this::deleteUnused);
@@ -136,7 +151,9 @@ final class LogRanges {
     exists = false;
   }
 
-  /** A copy of a shard's files: its number, and their sizes by path, relative and with slashes. */
+  /**
+   * A copy of a shard's files: its number, and the file sizes by relative path with forward slashes.
+   */
   record CopyList(long copy, Map<String, Long> files) {
 
     CopyList {

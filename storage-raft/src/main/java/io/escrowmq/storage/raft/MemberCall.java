@@ -5,42 +5,61 @@ import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
 import java.io.IOException;
 
-/** What members ask each other besides what the library's protocol has. */
+/**
+ * The requests that members send to each other in addition to JRaft's protocol.
+ */
 sealed interface MemberCall {
 
-  /** Tells what the caller is and serves; the answer is the same of the other. */
+  /**
+   * A heartbeat with the caller's state. The response is the receiver's state.
+   */
   record Greet(MemberState state) implements MemberCall {}
 
-  /** Asks what the member has of a shard; the answer is a {@link History}. */
+  /**
+   * Requests the member's history of a shard. The response is a {@link History}.
+   */
   record AskHistory(int shard) implements MemberCall {}
 
   /**
-   * Asks the leader to make the caller a voter anew, after it lost what it had, its votes too. If
-   * it has nothing yet ({@code empty}) its former self is removed; else it waits to be added.
+   * Asks the leader to make the caller a voter again, after the caller lost its data and votes. If the caller has no data yet ({@code empty}), its former incarnation is removed; otherwise it is waiting to be added.
    */
   record Join(int shard, String peer, boolean empty) implements MemberCall {}
 
-  /** Asks for frames; the answer is a piece, an empty one where the log begins if that is later. */
+  /**
+   * Requests log frames. The response is a log chunk, which is empty and positioned at the log's start if the log starts later.
+   */
   record ReadLog(int shard, long from, int bytes) implements MemberCall {}
 
-  /** Asks for a copy of the shard's files; the answer names it, and them. */
+  /**
+   * Requests a copy of the shard's files. The response identifies the copy and lists its files.
+   */
   record BeginCopy(int shard) implements MemberCall {}
 
-  /** Asks for a part of a copied file; the answer is its bytes. */
+  /**
+   * Requests a part of a copied file. The response is its bytes.
+   */
   record ReadCopy(int shard, long copy, String file, long offset, int bytes)
       implements MemberCall {}
 
-  /** The copy is not needed any more. */
+  /**
+   * Releases a copy that is no longer needed.
+   */
   record EndCopy(int shard, long copy) implements MemberCall {}
 
-  /** Asks for rows behind a key, which is empty for the first; the answer is a {@link RowPage}. */
+  /**
+   * Requests the rows after a key, which is empty to start at the first row. The response is a {@link RowPage}.
+   */
   record ReadRows(int shard, String table, Bytes prefix, Bytes after, int limit)
       implements MemberCall {}
 
-  /** Asks for the names of the tables that have rows; the answer is a {@link RowPage} with keys. */
+  /**
+   * Requests the names of the non-empty tables. The response is a {@link RowPage} with the names as keys.
+   */
   record ListTables(int shard) implements MemberCall {}
 
-  /** The shard that it is about; -1 if it is about none. */
+  /**
+   * Returns the shard that the request refers to, or -1 if there is none.
+   */
   default int shard() {
     return -1;
   }
@@ -103,17 +122,18 @@ sealed interface MemberCall {
               Bytes.wrap(in.bytes32()),
               in.int32());
       case 9 -> new ListTables(in.int32());
-      default -> throw new IOException("a member asks for something unknown: " + kind);
+      default -> throw new IOException("a member sent an unknown request type: " + kind);
     };
   }
 
   /**
-   * What a member has of a shard: {@code entries} of the agreed log, now or before; {@code ready}
-   * if it knows that nobody had any, and founds the group with the others.
+   * A member's history of a shard. {@code entries} is true if the member has or ever had entries of the replicated log. {@code ready} is true if the member knows that no member had any, and is bootstrapping the group with the others.
    */
   record History(boolean entries, boolean ready, boolean witness) {
 
-    /** Of a member with a store. */
+    /**
+     * Creates the history of a member with a store.
+     */
     History(boolean entries, boolean ready) {
       this(entries, ready, false);
     }
@@ -122,7 +142,9 @@ sealed interface MemberCall {
       return new ByteWriter(3).bool(entries).bool(ready).bool(witness).toArray();
     }
 
-    /** The first version says nothing of witnesses: it knows none. */
+    /**
+     * The first protocol version has no witness flag, because it has no witnesses.
+     */
     static History decode(byte[] bytes) {
       ByteReader in = new ByteReader(bytes);
       return new History(in.bool(), in.bool(), in.hasMore() && in.bool());

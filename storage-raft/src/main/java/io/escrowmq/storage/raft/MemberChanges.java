@@ -22,15 +22,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Changes the {@link MemberList}, one member at a time, where shard 0 is led. What can be refused
- * is refused before anything changes; votes follow the list afterwards. Thread-safe.
+ * Changes the {@link MemberList}, one member at a time, on the leader of shard 0. All validation happens before anything changes; the voter sets follow the list afterwards. Thread-safe.
  */
 final class MemberChanges implements StoreMembers {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration GREETING = Duration.ofSeconds(2);
 
-  /** A busy machine is behind for a moment now and then. */
+  /**
+   * The lag that is tolerated, because a busy machine occasionally falls behind briefly.
+   */
   private static final long MOST_BEHIND_MS = Duration.ofSeconds(10).toMillis();
 
   private final MemberList list;
@@ -39,7 +40,9 @@ final class MemberChanges implements StoreMembers {
   private final Probe probe;
   private final Path directory;
 
-  /** The states are what all members said, this one first; the directory has this one's copies. */
+  /**
+   * The states are the last reports of all members, with this member's first. The directory holds this member's replicas.
+   */
   MemberChanges(
       MemberList list,
       List<ShardGroup> groups,
@@ -68,8 +71,8 @@ final class MemberChanges implements StoreMembers {
     return switch (outside) {
       case NOT_ADDED ->
           new Outsider(
-              "this server, " + self + ", is no member of the store yet",
-              "On a server that is one: './mq cluster member add " + self + "'.");
+              "this server, " + self + ", is not a member of the store yet",
+              "On a server that is a member: './mq cluster member add " + self + "'.");
       case REMOVED ->
           new Outsider(
               "this server, "
@@ -100,7 +103,7 @@ final class MemberChanges implements StoreMembers {
     }
     requireSameVersions();
     if (votesEverywhere(member)) {
-      requireSettled(member); // it was to leave, and has lost nothing yet
+      requireSettled(member); // the member was about to leave, and has lost nothing yet
     } else {
       requireSettled("");
       MemberState state = probe.check(added, before, states.get().getFirst());
@@ -121,11 +124,11 @@ final class MemberChanges implements StoreMembers {
     List<Endpoint> members = new ArrayList<>(before.members());
     if (!members.remove(removed)) {
       throw StorageException.refused(
-          member + " is no member", "The members are " + before.names() + ".");
+          member + " is not a member", "The members are " + before.names() + ".");
     }
     if (members.isEmpty()) {
       throw StorageException.refused(
-          member + " is the only member: nobody else has the messages",
+          member + " is the only member: no other server has the messages",
           "Add another one first: './mq cluster member add HOST:PORT'.");
     }
     if (list.stores().equals(List.of(removed))) {
@@ -148,7 +151,7 @@ final class MemberChanges implements StoreMembers {
         });
     if (list.stores().size() < 2) {
       throw StorageException.refused(
-          "a witness has no messages: beside one member it would only be a second one to wait for",
+          "a witness has no messages: next to a single member it would only be a second" + " server to wait for",
           "Add the second machine with a store first, then the witness.");
     }
   }
@@ -157,7 +160,7 @@ final class MemberChanges implements StoreMembers {
     Endpoint address = RaftOptions.endpoint(text);
     if (address == null) {
       throw StorageException.refused(
-          "'" + text + "' is no address of a member",
+          "'" + text + "' is not a valid member address",
           "Write host:port, as in escrowmq.storage.raft.members.");
     }
     return address;
@@ -174,8 +177,7 @@ final class MemberChanges implements StoreMembers {
   }
 
   /**
-   * One change at a time: everybody on the list has a vote in every shard, and nobody else has;
-   * only {@code but} may be in between.
+   * Allows only one change at a time: every listed member must be a voter in every shard, and no other server may be. Only {@code but} may be in transition.
    */
   private void requireSettled(String but) {
     List<String> members = addresses();
@@ -189,16 +191,14 @@ final class MemberChanges implements StoreMembers {
         boolean leaving = !members.contains(replica.member());
         if (!replica.member().equals(but) && (leaving || !votes(replica))) {
           throw StorageException.retriable(
-              "another change is under way: "
+              "another change is in progress: "
                   + replica.member()
                   + (leaving ? " is being removed from" : " has no vote yet in")
                   + " shard "
                   + shard.shard(),
               leaving
-                  ? "Wait until './mq cluster status' does not name it any more. If that lasts, add it"
-                      + " again."
-                  : "Wait until './mq cluster status' says that all is well. If that member will"
-                      + " never be, remove it first.");
+                  ? "Wait until './mq cluster status' no longer lists that member. If it" + " stays listed, add it again."
+                  : "Wait until './mq cluster status' says that all is well. If that member" + " will never catch up, remove it first.");
         }
       }
     }
@@ -214,7 +214,9 @@ final class MemberChanges implements StoreMembers {
     return replica.role() == Role.LEADER || replica.role() == Role.FOLLOWER;
   }
 
-  /** Those who stay must be able to go on alone. */
+  /**
+   * Checks that the remaining members can form a majority on their own.
+   */
   private void requireMajority(String removed) {
     Set<String> answering = probe.answering(addresses(), states.get().getFirst());
     for (ShardReplicas shard : replicas()) {
@@ -236,7 +238,9 @@ final class MemberChanges implements StoreMembers {
     }
   }
 
-  /** An older version cannot read the entry that names the members. */
+  /**
+   * An older version cannot read the log entry that contains the member list.
+   */
   private void requireSameVersions() {
     states.get().stream()
         .filter(state -> state.members().version() < 0 && addresses().contains(state.member()))
@@ -267,25 +271,29 @@ final class MemberChanges implements StoreMembers {
     }
     if (!list.now().equals(next)) {
       throw StorageException.retriable(
-          "the members were changed by another server just now", "Look at the list.");
+          "the members were changed by another server just now", "Check the member list.");
     }
   }
 
   private static StorageException unknown(Exception cause) {
     return StorageException.retriable(
         "it is not known whether the members agreed: " + cause.getMessage(),
-        "'./mq cluster member list' says it in some seconds.",
+        "'./mq cluster member list' shows the outcome in a few seconds.",
         cause);
   }
 
-  /** Asks other servers. */
+  /**
+   * Queries other servers.
+   */
   private record Probe(Transport transport, int shards) {
 
     Endpoint self() {
       return transport.self();
     }
 
-    /** What the new one answers to {@code own}; refuses one that cannot be a member. */
+    /**
+     * Sends {@code own} to the new server and returns its state. Rejects a server that cannot become a member.
+     */
     MemberState check(Endpoint added, MemberList.Agreed members, MemberState own) {
       if (RaftOptions.isHere(added) != members.members().stream().allMatch(RaftOptions::isHere)) {
         throw StorageException.refused(
@@ -316,8 +324,7 @@ final class MemberChanges implements StoreMembers {
         if (hasStore(added)) {
           throw StorageException.refused(
               added + " has a store of its own, of other members or of former ones",
-              "If nobody needs it: stop that server, delete the folder raft in its data directory,"
-                  + " start it again.");
+              "If that data is not needed: stop that server, delete the folder raft in its" + " data directory, and start it again.");
         }
         return state;
       } catch (IOException e) {
@@ -333,7 +340,9 @@ final class MemberChanges implements StoreMembers {
       }
     }
 
-    /** Who is there at this moment; reports are some seconds old. */
+    /**
+     * Returns the members that respond right now, because their reports may be several seconds old.
+     */
     Set<String> answering(List<String> members, MemberState own) {
       return members.stream().filter(member -> answers(member, own)).collect(Collectors.toSet());
     }

@@ -18,9 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members that keep the store, in the order in which they lead shards: as set, until a change
- * is agreed upon in shard 0's log. They tell each other the newest list, for those who lack that
- * entry, and who is a witness, which only its own settings say. Files remember both. Thread-safe.
+ * The members that replicate the store, in the order in which they are preferred leaders of shards. The configured list applies until a change is committed in shard 0's log. Members also send each other the newest list, for those that lack that entry, and report whether they are a witness, which only the witness's own settings say. Both facts are persisted in files. Thread-safe.
  */
 final class MemberList {
 
@@ -30,10 +28,14 @@ final class MemberList {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Agreed now;
 
-  /** Of the member that said it is a witness; empty if none did. */
+  /**
+   * The address of the member that reported itself as a witness, or empty if none did.
+   */
   private volatile String witness = "";
 
-  /** A list that no start remembers. */
+  /**
+   * Creates a list that is not persisted.
+   */
   MemberList(List<Endpoint> members) {
     this(members, Optional.empty());
   }
@@ -43,14 +45,16 @@ final class MemberList {
     this.file = file;
   }
 
-  /** The list that an earlier start left in the file, or else the one of the settings. */
+  /**
+   * Loads the list that an earlier run stored in the file, or else uses the configured list.
+   */
   static MemberList open(List<Endpoint> configured, Path file) {
     MemberList list = new MemberList(configured, Optional.of(file));
     if (Files.exists(file)) {
       try {
         list.now = Agreed.parse(Files.readString(file).strip());
       } catch (IOException e) {
-        log.warn("{} cannot be read; the other members say who the members are", file, e);
+        log.warn("{} cannot be read; the member list will come from the other members", file, e);
       }
     }
     Path witness = witnessFile(file);
@@ -58,7 +62,7 @@ final class MemberList {
       try {
         list.witness = Files.readString(witness).strip();
       } catch (IOException e) {
-        log.warn("{} cannot be read; the witness says itself that it is one", witness, e);
+        log.warn("{} cannot be read; the witness will identify itself", witness, e);
       }
     }
     return list;
@@ -68,10 +72,14 @@ final class MemberList {
     return file.resolveSibling("witness");
   }
 
-  /** A list that counts until there is a newer one; version 0 is that of the member's settings. */
+  /**
+   * A version of the member list, valid until there is a newer one. Version 0 is the list in the member's settings.
+   */
   record Agreed(long version, List<Endpoint> members) {
 
-    /** Of those who run a version that has the list from the settings alone. */
+    /**
+     * Stands for the list of a member whose release takes the list only from its settings.
+     */
     static final Agreed UNKNOWN = new Agreed(-1, List.of());
 
     private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'L' << 8 | 1;
@@ -80,12 +88,16 @@ final class MemberList {
       members = List.copyOf(members);
     }
 
-    /** {@code version host:port,host:port}. */
+    /**
+     * Formats the list as {@code version host:port,host:port}.
+     */
     String text() {
       return version + " " + names();
     }
 
-    /** As in the settings. */
+    /**
+     * Formats the members as in the settings.
+     */
     String names() {
       return members.stream().map(Endpoint::toString).collect(Collectors.joining(","));
     }
@@ -103,17 +115,21 @@ final class MemberList {
         }
         return new Agreed(version, members);
       } catch (NumberFormatException e) {
-        throw new IOException("no list of members: " + text, e);
+        throw new IOException("invalid member list: " + text, e);
       }
     }
 
-    /** An entry of the agreed log: magic "EML" and version 1, then the text. */
+    /**
+     * Encodes the list as a Raft log entry: the magic "EML" and version 1, then the text.
+     */
     ByteBuffer entry() {
       byte[] text = text().getBytes(StandardCharsets.UTF_8);
       return ByteBuffer.allocate(Integer.BYTES + text.length).putInt(MAGIC).put(text).flip();
     }
 
-    /** The list in an entry of the agreed log; null if the entry is something else. */
+    /**
+     * Decodes the list from a Raft log entry, or returns null if the entry is of another type.
+     */
     static @Nullable Agreed ofEntry(ByteBuffer entry) {
       ByteBuffer in = entry.slice();
       if (in.remaining() < Integer.BYTES || in.getInt() != MAGIC) {
@@ -135,19 +151,25 @@ final class MemberList {
     return now.members().contains(member);
   }
 
-  /** The members that have a store, in their order. */
+  /**
+   * Returns the members that have a store, in list order.
+   */
   List<Endpoint> stores() {
     String known = witness;
     return now.members().stream().filter(member -> !member.toString().equals(known)).toList();
   }
 
-  /** The member without a store, if there is one that has said so. */
+  /**
+   * Returns the witness, if a member has reported itself as one.
+   */
   Optional<Endpoint> witness() {
     String known = witness;
     return now.members().stream().filter(member -> member.toString().equals(known)).findFirst();
   }
 
-  /** A second witness is not believed while the first is a member: it notices and stays outside. */
+  /**
+   * Records whether a member reports itself as a witness. A second witness is ignored while the first is a member; it detects the conflict itself and stays outside the group.
+   */
   void told(String member, boolean isWitness) {
     boolean isNews = isWitness ? witness().isEmpty() : member.equals(witness);
     if (isNews) {
@@ -167,17 +189,21 @@ final class MemberList {
           try {
             SmallFile.write(path, next);
           } catch (IOException e) {
-            log.warn("{} cannot be written; the witness says it again", path, e);
+            log.warn("{} cannot be written; the witness will identify itself again", path, e);
           }
         });
   }
 
-  /** Says when the list has changed; does not block. */
+  /**
+   * Registers a listener for changes of the list. The listener must not block.
+   */
   void onChange(Runnable listener) {
     listeners.add(listener);
   }
 
-  /** Takes a list if it is newer than the one that is known. */
+  /**
+   * Adopts a list if it is newer than the current list.
+   */
   void offer(Agreed next) {
     if (next.version() > now.version() && take(next)) {
       listeners.forEach(Runnable::run);
@@ -194,7 +220,9 @@ final class MemberList {
     return true;
   }
 
-  /** Only the next start misses it, and the others tell it soon. */
+  /**
+   * Persists the list. A failure affects only the next start, which soon gets the list from the other members.
+   */
   private static void remember(Path path, Agreed next) {
     try {
       SmallFile.write(path, next.text());

@@ -4,18 +4,24 @@ import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.error.RaftException;
 import org.jspecify.annotations.Nullable;
 
-/** What the library calls at a member, with a store or without, until the first failure. */
+/**
+ * The base of the JRaft state machines of members with and without a store. Records the first failure.
+ */
 abstract class MemberMachine extends StateMachineAdapter {
 
   private final Runnable wakeUp;
   private volatile @Nullable Throwable failure;
 
-  /** {@code wakeUp} says that something changed that others want to know; it does not block. */
+  /**
+   * {@code wakeUp} signals a state change to other threads, and must not block.
+   */
   MemberMachine(Runnable wakeUp) {
     this.wakeUp = wakeUp;
   }
 
-  /** Why this member must be opened again, if so. */
+  /**
+   * Returns the failure that requires this member to be reopened, or null.
+   */
   final @Nullable Throwable failure() {
     return failure;
   }
@@ -29,7 +35,9 @@ abstract class MemberMachine extends StateMachineAdapter {
     fail(e);
   }
 
-  /** The first reason counts: the library goes on to say that it failed. For its thread. */
+  /**
+   * Records a failure. Only the first is kept, because JRaft reports follow-up errors. Called on JRaft's thread.
+   */
   final void fail(Throwable e) {
     if (failure == null) {
       failure = e;

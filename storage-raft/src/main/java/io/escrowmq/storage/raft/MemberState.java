@@ -7,8 +7,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * What a member tells the others again and again. The server's name is empty while it announces
- * nothing, and {@code led} is empty from members of a version that does not tell.
+ * The state that a member sends to the other members in its heartbeats. The server's name is empty while the server announces nothing, and {@code led} is empty for members of a release that does not report it.
  */
 record MemberState(
     String member,
@@ -26,12 +25,13 @@ record MemberState(
   }
 
   /**
-   * A member's part in a shard. The epoch is 0 unless its server has taken the shard, and the
-   * address empty unless clients reach the shard there.
+   * A member's status in one shard. The epoch is 0 unless the member's server has acquired the shard, and the address is empty unless clients can reach the shard there.
    */
   record Standing(int shard, long epoch, String address, long end, Keeps keeps, Fitness fitness) {
 
-    /** Of a member with a store. */
+    /**
+     * Creates the status of a member with a store.
+     */
     Standing(int shard, long epoch, String address, long end) {
       this(shard, epoch, address, end, Keeps.STORE, Fitness.GOOD);
     }
@@ -45,13 +45,21 @@ record MemberState(
     }
   }
 
-  /** What a member has of a shard. */
+  /**
+   * The data that a member keeps of a shard.
+   */
   enum Keeps {
-    /** Everything. */
+    /**
+     * The complete store.
+     */
     STORE(0),
-    /** It is a witness, and has the part of the log that some other member lacks. */
+    /**
+     * The member is a witness, and has the part of the log that another member lacks.
+     */
     LOG(1),
-    /** It is a witness, and some other member lacks log that it has not. */
+    /**
+     * The member is a witness, and another member lacks a part of the log that the witness does not have either.
+     */
     LOG_WITH_GAP(2);
 
     private final byte code;
@@ -66,16 +74,20 @@ record MemberState(
           return keeps;
         }
       }
-      throw new IllegalArgumentException("a member keeps something unknown: " + code);
+      throw new IllegalArgumentException("a member reported an unknown kind of replica: " + code);
     }
   }
 
-  /** True if it has no store. */
+  /**
+   * Whether the member is a witness, which has no store.
+   */
   boolean isWitness() {
     return shards.stream().anyMatch(shard -> shard.keeps() != Keeps.STORE);
   }
 
-  /** A shard of which this member is the leader, in that epoch. */
+  /**
+   * A shard that this member leads in the given epoch.
+   */
   record Led(int shard, long epoch, List<Follower> followers) {
     Led {
       followers = List.copyOf(followers);
@@ -83,13 +95,14 @@ record MemberState(
   }
 
   /**
-   * What a leader knows of another member. {@code behindBytes} is -1 if that has said nothing to
-   * this leader; {@code behindMs} is how long it has lacked something, or been silent.
+   * A leader's view of another member. {@code behindBytes} is -1 if that member has not reported to this leader. {@code behindMs} is how long it has been lagging or unreachable.
    */
   record Follower(
       String member, boolean votes, boolean connected, long behindBytes, long behindMs) {}
 
-  /** The same of a server that is to be given no shards. */
+  /**
+   * Returns this state with the server marked as not accepting shards.
+   */
   MemberState withoutShards() {
     ServerState drained = new ServerState(server.name(), server.address(), server.http(), false);
     return new MemberState(member, drained, shards, led, members);
@@ -128,8 +141,8 @@ record MemberState(
     int count = count(in.uint16(), MOST_SHARDS, "shards");
     List<Standing> shards =
         in.list(count, _ -> new Standing(in.int32(), in.int64(), in.modifiedUtf8(), in.int64()));
-    // The first version ends here, the second one before the members, the third one after them, the
-    // fourth one after what they keep.
+    // The first version ends here, the second before the members, the third after the members, and
+    // the fourth after the replica kinds.
     List<Led> led =
         in.hasMore()
             ? in.list(count(in.uint16(), MOST_SHARDS, "shards"), MemberState::readLed)

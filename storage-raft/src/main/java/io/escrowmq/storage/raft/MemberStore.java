@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's store on its disk. Files of another member may take its place, and what is damaged is
- * put aside: the others have it. Thread-safe.
+ * A member's store on its local disk. The store can be replaced by a copy of another member's files. A corrupt store is moved aside, because the other members have its data. Thread-safe.
  */
 final class MemberStore implements AutoCloseable {
 
@@ -33,7 +32,9 @@ final class MemberStore implements AutoCloseable {
   private final StorageContext context;
   private final BooleanSupplier closing;
 
-  /** Held while the store or its files change, so that nothing of an ended member does so later. */
+  /**
+   * Held while the store or its files change, so that a closed member cannot change them afterwards.
+   */
   private final Lock changing = new ReentrantLock();
 
   /** Guarded by the lock. */
@@ -54,7 +55,9 @@ final class MemberStore implements AutoCloseable {
     this.current = current;
   }
 
-  /** Opens what is there, or an empty store; damage is fatal if no other member has a store. */
+  /**
+   * Opens the existing store, or an empty store. Corruption is fatal if no other member has a store.
+   */
   static MemberStore open(GroupSettings settings, StorageContext context, BooleanSupplier closing)
       throws IOException {
     FolderTree.delete(incoming(settings));
@@ -76,8 +79,7 @@ final class MemberStore implements AutoCloseable {
     Path directory = settings.store().directory();
     Path damaged = beside(settings, ".damaged");
     log.error(
-        "{} is damaged here and comes from the other members again; its files are in {} until you"
-            + " delete them",
+        "{} is damaged here and will be fetched from the other members again; its files" + " stay in {} until you delete them",
         settings.group(),
         damaged,
         damage);
@@ -85,7 +87,9 @@ final class MemberStore implements AutoCloseable {
     Files.move(directory, damaged, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Where the copies lie that this member makes for others, in the store's file system. */
+  /**
+   * Returns the folder for the copies that this member makes for other members, in the store's file system.
+   */
   static Path outgoing(GroupSettings settings) {
     return beside(settings, ".copy");
   }
@@ -99,14 +103,15 @@ final class MemberStore implements AutoCloseable {
     return directory.resolveSibling(directory.getFileName() + suffix);
   }
 
-  /** The open store; another one after {@link #replace}. */
+  /**
+   * Returns the open store, which is a different object after {@link #replace}.
+   */
   ReplicaStore current() {
     return current;
   }
 
   /**
-   * Adds to the log, or waits while the disk has no room: the others go on, and keep what this
-   * member lacks. The addition is called again after it has thrown {@link StorageException.Full}.
+   * Appends to the log, waiting while the disk is full. Meanwhile the other members continue, and retain the log that this member lacks. The addition is retried after it has thrown {@link StorageException.Full}.
    */
   void add(Consumer<ReplicaStore> addition) {
     while (!tryAdd(addition)) {
@@ -132,7 +137,9 @@ final class MemberStore implements AutoCloseable {
     }
   }
 
-  /** The member is to end: nothing waits for room or for others any more. */
+  /**
+   * Signals that the member is stopping, which ends all waits for disk space or for other members.
+   */
   void end() {
     ending = true;
   }
@@ -147,7 +154,9 @@ final class MemberStore implements AutoCloseable {
     }
   }
 
-  /** Why this member falls behind the others now, if it has no room. */
+  /**
+   * Returns the reason why this member is falling behind, if its disk is full.
+   */
   Optional<StorageException.Full> waitsForRoom() {
     return Optional.ofNullable(full);
   }
@@ -155,7 +164,7 @@ final class MemberStore implements AutoCloseable {
   private void noteFull(StorageException.Full reason) {
     if (full == null) {
       log.warn(
-          "{} waits for room and falls behind the others: {} {}",
+          "{} waits for disk space and falls behind the other members: {} {}",
           settings.group(),
           reason.getMessage(),
           reason.remedy());
@@ -166,7 +175,7 @@ final class MemberStore implements AutoCloseable {
   private void noteRoom() {
     if (full != null) {
       full = null;
-      log.info("{} has room again and catches up", settings.group());
+      log.info("{} has disk space again and catches up", settings.group());
     }
   }
 
@@ -180,7 +189,9 @@ final class MemberStore implements AutoCloseable {
     void fill(Path folder) throws IOException;
   }
 
-  /** Opens other files in place of this store's, which stays as it was if the filler fails. */
+  /**
+   * Replaces this store with other files and opens them. The store is unchanged if the filler fails.
+   */
   void replace(Filler filler) throws IOException {
     Path incoming = incoming(settings);
     FolderTree.delete(incoming);

@@ -19,8 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the servers know of each other. Each tells all others directly, twice a second and when
- * something changes: that works while two are there, whoever leads which shard. Thread-safe.
+ * Exchanges member state between the servers. Each server sends a heartbeat directly to all others, twice a second and on every change. This works between any two running servers, regardless of shard leadership. Thread-safe.
  */
 final class Members implements ServerRegister, AutoCloseable {
 
@@ -42,12 +41,13 @@ final class Members implements ServerRegister, AutoCloseable {
   private volatile ServerState self = NOBODY;
   private volatile long timeToLiveNanos = Duration.ofSeconds(6).toNanos();
 
-  /** A member's last word; it has not been silent for long since {@code sinceNanos}. */
+  /**
+   * A member's last heartbeat. The member has been continuously reachable since {@code sinceNanos}.
+   */
   private record Heard(MemberState state, long atNanos, long sinceNanos) {}
 
   /**
-   * {@code shards} says what this member has of each, and is cheap. {@code onMove} hears at once
-   * that another member serves a shard, or no longer: name servers tell it. It does not block.
+   * {@code shards} returns this member's status in each shard, and must be cheap. {@code onMove} is called as soon as another member starts or stops serving a shard, so that name servers can publish the change. It must not block.
    */
   Members(
       Transport transport,
@@ -65,7 +65,9 @@ final class Members implements ServerRegister, AutoCloseable {
     list.onChange(this::greetMembers);
   }
 
-  /** Begins to greet; the port is open by then. */
+  /**
+   * Starts sending heartbeats. The port must already be open.
+   */
   void start() {
     greeting = true;
     greetMembers();
@@ -115,20 +117,24 @@ final class Members implements ServerRegister, AutoCloseable {
     }
   }
 
-  /** Something changed that the others should know. */
+  /**
+   * Sends heartbeats immediately, after a change that the other members should know.
+   */
   void tellNow() {
     greeters.values().forEach(greeter -> greeter.now.release());
   }
 
   byte[] greeted(MemberState other) throws IOException {
     if (other.member().equals(transport.self().toString())) {
-      return own().encode(); // of one that takes itself for this one: the answer tells it
+      return own().encode(); // the sender claims this member's address; the response lets it detect the conflict
     }
     hear(other);
     return own().encode();
   }
 
-  /** What all members said that have not been silent for too long, this one first. */
+  /**
+   * Returns the last states of all members whose reports have not expired, with this member's first.
+   */
   List<MemberState> states() {
     long now = clock.nanos();
     List<MemberState> states = new ArrayList<>();
@@ -140,7 +146,9 @@ final class Members implements ServerRegister, AutoCloseable {
     return states;
   }
 
-  /** Unless so many have spoken just now that nothing is decided without this one's hearing. */
+  /**
+   * Returns true unless this member and the members that it has just heard from form a majority.
+   */
   @Override
   public boolean isCutOff() {
     long now = clock.nanos();
@@ -157,7 +165,9 @@ final class Members implements ServerRegister, AutoCloseable {
     return last != null && now - last.atNanos() < PATIENCE.toNanos();
   }
 
-  /** What a member said, if it has been there for so long. */
+  /**
+   * Returns a member's state if the member has been continuously reachable for at least the given time.
+   */
   Optional<MemberState> steady(Endpoint member, Duration atLeast) {
     Heard last = heard.get(member.toString());
     long now = clock.nanos();
@@ -168,7 +178,9 @@ final class Members implements ServerRegister, AutoCloseable {
         : Optional.empty();
   }
 
-  /** Where the log ends at the store with least, silent or not; {@code NEVER_HEARD} if unknown. */
+  /**
+   * Returns the smallest log end among the stores, reachable or not, or {@link GroupSettings.Witnessing#NEVER_HEARD} if one is unknown.
+   */
   long leastEnd(int shard) {
     return list.stores().stream()
         .mapToLong(store ->
@@ -182,7 +194,9 @@ final class Members implements ServerRegister, AutoCloseable {
         .orElse(GroupSettings.Witnessing.NEVER_HEARD);
   }
 
-  /** What this member tells the others. */
+  /**
+   * Returns the state that this member sends to the other members.
+   */
   MemberState own() {
     ServerState server = self;
     MemberState own =
@@ -267,9 +281,7 @@ final class Members implements ServerRegister, AutoCloseable {
         if (!missed && !over && clock.nanos() - heardNanos > MISSED_AFTER.toNanos()) {
           missed = true;
           log.warn(
-              "{}; for {} s. Is its server up, its port open to this one, and do both know each"
-                  + " other: by certificates that the authority in storage.raft.tls-authority"
-                  + " signed, or without any by running under one account of one machine?",
+              "{}; for {} s. Check that its server is up, that its port is open to this" + " server, and that both can authenticate each other: with certificates signed" + " by the authority in storage.raft.tls-authority, or without certificates by" + " running under one account on one machine",
               e.getMessage(),
               MISSED_AFTER.toSeconds());
         }

@@ -17,18 +17,23 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Whether another server takes itself for this member, so that both would vote for it, or has other
- * settings where all must have the same.
+ * Detects another server that claims this member's address, in which case both would vote as this member, or that has different values for settings that must be equal on all servers.
  */
 record Neighbours(Transport transport, MemberList list, Supplier<MemberState> own) {
 
-  /** For one that is there; the others are looked at when they come. */
+  /**
+   * Long enough for a running server. The other servers are checked when they start.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  /** The answer of a member, which may be somebody else. */
+  /**
+   * The response from a member's address, which may come from a different server than expected.
+   */
   private record Answer(Endpoint asked, MemberState state) {}
 
-  /** Asks all before this member takes part; throws if one contradicts this server's settings. */
+  /**
+   * Queries all members before this member participates. Throws if one of them contradicts this server's settings.
+   */
   void check(Consumer<MemberState> heard) {
     for (Answer answer : answers()) {
       Optional<Warning> wrong = stranger(answer).or(() -> difference(own.get(), answer.state()));
@@ -61,7 +66,7 @@ record Neighbours(Transport transport, MemberList list, Supplier<MemberState> ow
       byte[] answer = transport.ask(member, new MemberCall.Greet(own.get()), PATIENCE);
       return Optional.of(new Answer(member, MemberState.decode(answer)));
     } catch (IOException e) {
-      return Optional.empty(); // not there yet
+      return Optional.empty(); // not running yet
     }
   }
 
@@ -81,7 +86,9 @@ record Neighbours(Transport transport, MemberList list, Supplier<MemberState> ow
                 + " its own host in escrowmq.storage.raft.members."));
   }
 
-  /** What is wrong between this member, whose state comes first, and the others. */
+  /**
+   * Returns the configuration conflicts between this member, whose state comes first, and the other members.
+   */
   static List<Warning> warnings(List<MemberState> states) {
     return states.stream()
         .skip(1)
@@ -89,7 +96,9 @@ record Neighbours(Transport transport, MemberList list, Supplier<MemberState> ow
         .toList();
   }
 
-  /** Settings that must be the same on both and are not. */
+  /**
+   * Returns a warning if a setting that must be equal on both members differs.
+   */
   private static Optional<Warning> difference(MemberState own, MemberState other) {
     int here = own.shards().size();
     int there = other.shards().size();
@@ -122,7 +131,9 @@ record Neighbours(Transport transport, MemberList list, Supplier<MemberState> ow
         : Optional.empty();
   }
 
-  /** A list that was agreed upon counts wherever it comes; one member alone may be joined. */
+  /**
+   * Whether the configured lists conflict. An agreed list overrides the settings everywhere, and a list of a different size may belong to a joining server.
+   */
   private static boolean isAnotherList(MemberList.Agreed own, MemberList.Agreed other) {
     return own.version() == 0
         && other.version() == 0

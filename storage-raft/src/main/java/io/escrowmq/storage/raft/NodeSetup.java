@@ -15,21 +15,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How a node of the library begins and ends, and its many options where its choice is not ours. */
+/**
+ * Starts and stops a JRaft node, and sets the options for which JRaft's defaults are unsuitable.
+ */
 final class NodeSetup {
 
   private static final Logger log = LoggerFactory.getLogger(NodeSetup.class);
 
-  /** A slow follower has so many messages under way, of up to a megabyte each. */
+  /**
+   * The maximum number of in-flight messages to a slow follower, each of up to a megabyte.
+   */
   private static final int MOST_INFLIGHT = 16;
 
-  /** A member is fetching a snapshot while it catches up with the log: as long as that takes. */
+  /**
+   * Installing a snapshot includes catching up with the log, so the timeout must cover that.
+   */
   private static final int SNAPSHOT_PATIENCE_MS = 30 * 60 * 1000;
 
-  /** Entries are of up to a megabyte: a new member must be as good as equal when it may vote. */
+  /**
+   * Entries are up to a megabyte each, and a new member must be almost fully caught up before it may vote.
+   */
   private static final int CATCH_UP_MARGIN = 16;
 
-  /** Longer than the library needs for what it has begun, but for what a broken disk holds up. */
+  /**
+   * Longer than JRaft needs to finish its work, unless a failing disk blocks it.
+   */
   private static final Duration END_PATIENCE = Duration.ofSeconds(20);
 
   private NodeSetup() {}
@@ -39,7 +49,7 @@ final class NodeSetup {
     options.setLogUri(log(settings.directory()).toString());
     options.setRaftMetaUri(settings.directory().resolve("meta").toString());
     options.setSnapshotUri(settings.directory().resolve("snapshot").toString());
-    options.setSnapshotIntervalSecs(0); // ShardMember decides
+    options.setSnapshotIntervalSecs(0); // ShardMember schedules snapshots
     options.setCatchupMargin(CATCH_UP_MARGIN);
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_PATIENCE_MS);
     options.setServiceFactory(new MemberParts(syncs));
@@ -51,8 +61,7 @@ final class NodeSetup {
   }
 
   /**
-   * Begins with what the node's directory has; blocks. If that is nothing, the founders vote, or
-   * nobody if this member has to be added first. A node that cannot begin is shut down.
+   * Starts the node from the contents of its directory. Blocks. If the directory is empty, the initial voters are the founders, or none if this member must be added first. A node that fails to start is shut down.
    */
   static void begin(
       Node node,
@@ -72,14 +81,15 @@ final class NodeSetup {
   }
 
   /**
-   * Leaves the group to the others; blocks. A node that hangs, as the library may wait for what
-   * never comes, is left behind with closed files, so that the member can be opened again.
+   * Shuts the node down. Blocks. JRaft can wait indefinitely, so a node that hangs is abandoned with its files closed, which allows the member to be reopened.
    */
   static void end(Node node) {
     end(node, END_PATIENCE);
   }
 
-  /** The same, with a test's patience. */
+  /**
+   * Shuts the node down with the given timeout. For tests.
+   */
   static void end(Node node, Duration patience) {
     node.shutdown();
     Thread ending =
@@ -87,7 +97,7 @@ final class NodeSetup {
     try {
       if (!ending.join(patience)) {
         log.error(
-            "{} has not ended within {} s and is left behind, so that it can be opened again",
+            "{} has not stopped within {} s and is abandoned, so that it can be opened again",
             node.getGroupId(),
             patience.toSeconds());
         if (node.getOptions().getServiceFactory() instanceof MemberParts parts) {
@@ -107,7 +117,9 @@ final class NodeSetup {
     }
   }
 
-  /** What the node does, for those who look why nothing moves. */
+  /**
+   * Describes the node's state, for diagnostics.
+   */
   static String describe(Node node) {
     return "node "
         + node.getNodeState()
@@ -121,7 +133,9 @@ final class NodeSetup {
         + node.getLastAppliedLogIndex();
   }
 
-  /** Where the library keeps its log, in its directory. */
+  /**
+   * Returns the location of JRaft's log within its directory.
+   */
   static Path log(Path directory) {
     return directory.resolve("entries");
   }

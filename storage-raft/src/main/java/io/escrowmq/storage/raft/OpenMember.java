@@ -3,32 +3,45 @@ package io.escrowmq.storage.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open member of a shard's group, with a store or as a witness. Opened, cared for and closed by
- * the thread of its {@link ShardGroup}; looks are thread-safe.
+ * An open member of a shard's group, with a store or as a witness. The thread of its {@link ShardGroup} opens, maintains and closes it. The query methods are thread-safe.
  */
 sealed interface OpenMember extends AutoCloseable permits ShardMember, WitnessMember {
 
-  /** Several times per election time-out, {@code lateMs} too late if positive; hardly blocks. */
+  /**
+   * Performs periodic maintenance. Called several times per election timeout; a positive {@code lateMs} is the delay of this call. Blocks only briefly.
+   */
   void care(long lateMs);
 
-  /** Why it must be opened again, if so. */
+  /**
+   * Returns the failure that requires the member to be reopened, or null.
+   */
   @Nullable Throwable failure();
 
   boolean leads();
 
-  /** True if it has entries of the agreed log, or had some. */
+  /**
+   * Whether the member has or ever had entries of the replicated log.
+   */
   boolean hasEntries();
 
-  /** Log position up to which it has what was agreed. */
+  /**
+   * Returns the log position up to which the member has the committed log.
+   */
   long end();
 
-  /** What it has up to there. */
+  /**
+   * Returns the kind of data that the member keeps up to that position.
+   */
   MemberState.Keeps keeps();
 
-  /** What it does and waits for, for those who look why nothing moves. */
+  /**
+   * Describes the member's state, for diagnostics.
+   */
   String describe();
 
-  /** Leaves the group to the others. */
+  /**
+   * Stops participating in the group.
+   */
   @Override
   void close();
 }

@@ -10,22 +10,32 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The others of a shard's group, who give a member what it lacks until it is stopped. */
+/**
+ * Requests missing data from the other members of a shard's group, until this member is stopped.
+ */
 record OtherMembers(
     GroupSettings settings, Transport transport, BooleanSupplier stopped, TimeSource clock) {
 
-  /** Somebody else may have it too: a member whose network is lost says nothing for ever. */
+  /**
+   * Another member may have the data too, and a member that has lost its network never responds.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** All files of a store are linked or copied meanwhile. */
+  /**
+   * Covers linking or copying all files of a store.
+   */
   private static final Duration COPY_PATIENCE = Duration.ofSeconds(60);
 
-  /** All others, with or without a store. */
+  /**
+   * Returns all other members, with or without a store.
+   */
   List<Endpoint> all() {
     return settings.members().stream().filter(member -> !member.equals(transport.self())).toList();
   }
 
-  /** Those with a store; the leader comes last if it is known. */
+  /**
+   * Returns the other members that have a store, with the leader last if it is known.
+   */
   List<Endpoint> leaderLast(@Nullable PeerId leader) {
     List<Endpoint> others = new ArrayList<>(settings.list().stores());
     others.remove(transport.self());
@@ -35,7 +45,9 @@ record OtherMembers(
     return others;
   }
 
-  /** Asks one of them; blocks. Throws if it does not answer, or says why it cannot. */
+  /**
+   * Sends a request to a member. Blocks. Throws if the member does not respond or reports an error.
+   */
   byte[] ask(Endpoint member, MemberCall call) throws IOException {
     if (stopped.getAsBoolean()) {
       throw new IOException("this member is being closed");
@@ -44,7 +56,9 @@ record OtherMembers(
     return transport.ask(member, call, copies ? COPY_PATIENCE : PATIENCE);
   }
 
-  /** The same for a part of something large, which tells how large the next one may be. */
+  /**
+   * Requests one part of a large transfer, and adjusts the size of the next part.
+   */
   byte[] ask(Endpoint member, MemberCall call, PartSize size) throws IOException {
     long began = clock.nanos();
     byte[] part = ask(member, call);
@@ -53,8 +67,7 @@ record OtherMembers(
   }
 
   /**
-   * How much to ask for at once: what came in a second lately. Parts of one size never arrive in
-   * time on a slow link or a busy machine, and those that were given up delay the next ones.
+   * Adapts the size of each request to the amount that recently arrived in one second. Parts of a fixed size would always time out on a slow link or a busy machine, and abandoned parts delay later ones.
    */
   static final class PartSize {
     private static final int LEAST_BYTES = 64 << 10;

@@ -11,21 +11,23 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A piece of the log as the members send and store it, big-endian:
+ * Encodes a log chunk as members send and store it, big-endian:
  *
  * <pre>
  *  0   4  magic "EMQ" and version 1
  *  4   4  CRC-32C of the rest
  *  8   8  store id
- * 16   8  epoch in which it was decided
- * 24   8  log position before it
- * 32   8  log position after it
+ * 16   8  epoch in which the chunk was proposed
+ * 24   8  log position before the chunk
+ * 32   8  log position after the chunk
  * 40      steps: 1, length (4), frames; or 2, base (8), capacity (8)
  * </pre>
  */
 final class PieceCodec {
 
-  /** Before the first step. */
+  /**
+   * The size of the header that precedes the first step.
+   */
   static final int HEADER_BYTES = 40;
 
   private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'Q' << 8 | 1;
@@ -38,7 +40,9 @@ final class PieceCodec {
 
   private PieceCodec() {}
 
-  /** A buffer of its own with nothing but the piece, from position 0 to its limit. */
+  /**
+   * Encodes the chunk into a new buffer, from position 0 to its limit.
+   */
   static ByteBuffer encode(LogPiece piece) {
     int size = HEADER_BYTES;
     for (Step step : piece.steps()) {
@@ -63,7 +67,9 @@ final class PieceCodec {
     return out;
   }
 
-  /** The piece that fills the buffer, of which its frames are views; throws if there is none. */
+  /**
+   * Decodes the chunk that fills the buffer. The chunk's frames are views of the buffer. Throws if the buffer does not contain a valid chunk.
+   */
   static LogPiece decode(ByteBuffer bytes) {
     ByteBuffer in = bytes.slice();
     if (in.remaining() < HEADER_BYTES) {

@@ -25,9 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A store that was put into a member's directory before its first start, of a single server or a
- * backup. The member begins the group alone, with the store as its first snapshot; the others must
- * be there, have nothing, and join like members that lost their disks.
+ * A store that was placed in a member's directory before its first start, from a single server or a backup. The member bootstraps the group alone, with the store as its first snapshot. The other members must be running and empty, and join like members that lost their disks.
  */
 record PreparedStore(OtherMembers others) {
 
@@ -35,20 +33,28 @@ record PreparedStore(OtherMembers others) {
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** The agreed log begins behind this entry, which never was: whoever lacks it gets the store. */
+  /**
+   * The Raft log starts after this index, which never had an entry, so that every other member needs the snapshot and receives the store.
+   */
   private static final long FIRST_INDEX = 1;
 
   private static final long FIRST_TERM = 1;
 
-  /** Its entry is of no leadership: the first one is newer. */
+  /**
+   * Has epoch 0, so that the first real leadership is newer.
+   */
   private static final EntryId FIRST_ENTRY = new EntryId(0, FIRST_INDEX);
 
-  /** Whether a member that has no standing in the group finds such a store. */
+  /**
+   * Whether such a store exists, for a member that has not been admitted to the group yet.
+   */
   static boolean isIn(GroupSettings settings) {
     return Files.isDirectory(settings.store().directory());
   }
 
-  /** Asks once what keeps this member from beginning, if anything; throws if another has data. */
+  /**
+   * Queries the other members once, and returns the condition that prevents the bootstrap, or an empty string. Throws if another member has data.
+   */
   String waitsFor() {
     List<String> silent = new ArrayList<>();
     List<String> begun = new ArrayList<>();
@@ -84,7 +90,9 @@ record PreparedStore(OtherMembers others) {
             + " away and start it again: it fetches everything.");
   }
 
-  /** Makes the agreed log begin behind the store; repeatable until the member has a standing. */
+  /**
+   * Makes the Raft log start after the store's contents. Can be repeated until the member has been admitted.
+   */
   void begin(StorageContext context) throws IOException {
     GroupSettings settings = others.settings();
     FolderTree.delete(settings.directory());
@@ -117,7 +125,9 @@ record PreparedStore(OtherMembers others) {
         });
   }
 
-  /** With this member as the only voter: the others cannot decide anything before they have it. */
+  /**
+   * Writes a snapshot with this member as the only voter, so that the other members cannot decide anything before they have the store.
+   */
   private void writeSnapshot(ReplicaCheckpoint state) throws IOException {
     NodeOptions options = others.transport().nodeOptions();
     NodeSetup.apply(options, others.settings(), new SyncTimes(TimeSource.system()));

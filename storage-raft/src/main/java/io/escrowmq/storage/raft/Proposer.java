@@ -22,12 +22,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Proposes what the leader's store decided in one leadership. Every proposal ends: by its answer,
- * with the leadership, or by {@link #care}; a bad end ends both. Thread-safe, and never blocks.
+ * Proposes the log chunks of the leader's store during one leadership. Every proposal completes: through its result, at the end of the leadership, or by a timeout in {@link #care}. A failed proposal also ends the leadership. Thread-safe, and never blocks.
  */
 final class Proposer implements Agreement {
 
-  /** A proposal that no majority has by then ends the leadership. */
+  /**
+   * A proposal that has not reached a majority within this time ends the leadership.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final long LOOK_NANOS = Duration.ofMillis(10).toNanos();
@@ -42,7 +43,9 @@ final class Proposer implements Agreement {
   private final long beganNanos;
   private volatile boolean ended;
 
-  /** {@code onFailure} hears of a bad end: this member must not go on leading. Does not block. */
+  /**
+   * {@code onFailure} is called when a proposal fails, after which this member must stop leading. It must not block.
+   */
   Proposer(
       Node node,
       long epoch,
@@ -72,7 +75,9 @@ final class Proposer implements Agreement {
     return propose(PieceCodec.encode(piece));
   }
 
-  /** Proposes an entry of any kind; the stage is as that of {@link #agree}. */
+  /**
+   * Proposes an entry of any type. The returned stage behaves like that of {@link #agree}.
+   */
   CompletionStage<?> propose(ByteBuffer entry) {
     Proposal proposal = new Proposal(clock.nanos(), new CompletableFuture<>());
     if (ended || !node.isLeader(false)) {
@@ -85,7 +90,7 @@ final class Proposer implements Agreement {
     } catch (IllegalStateException e) {
       refuse(proposal, "the member is being closed");
     }
-    if (ended) { // it may have come too late for end()
+    if (ended) { // the proposal may have been added too late for end()
       lose(proposal, "the leadership ended");
     }
     return proposal.stage();
@@ -97,8 +102,7 @@ final class Proposer implements Agreement {
   }
 
   /**
-   * The same, after a short wait for the majority if its last answer is too old. After an election
-   * time-out, a leader without a majority has stepped down.
+   * Whether the lease is current, after waiting briefly for the majority if its last response is too old. A leader without a majority steps down after an election timeout.
    */
   boolean awaitCurrent(Duration patience) {
     long asked = clock.nanos();
@@ -118,24 +122,30 @@ final class Proposer implements Agreement {
         : Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT);
   }
 
-  /** False while no other store has all: after a start with own data, or alone beside a witness. */
+  /**
+   * Returns false while no other store has all data: after a bootstrap from this member's own data, or as the only store next to a witness.
+   */
   private boolean isCopied() {
     try {
       List<Endpoint> stores = members.stores();
       return node.listPeers().stream().filter(it -> stores.contains(it.getEndpoint())).count() > 1;
     } catch (IllegalStateException e) {
-      return false; // it has just ceased to lead
+      return false; // this member has just lost the leadership
     }
   }
 
-  /** The leadership is over: what is open may have been agreed or not. */
+  /**
+   * Ends the leadership. Pending proposals may or may not have been committed.
+   */
   void end() {
     ended = true;
     lease.revoke();
     open.forEach(proposal -> lose(proposal, "the leadership ended"));
   }
 
-  /** Again and again: asks for the majority's confirmation, gives up what has waited too long. */
+  /**
+   * Called periodically. Renews the majority lease and fails proposals that have timed out.
+   */
   void care() {
     lease.extend();
     long now = clock.nanos();
@@ -146,7 +156,9 @@ final class Proposer implements Agreement {
     }
   }
 
-  /** How long the oldest proposal has waited, for those who look why nothing moves. */
+  /**
+   * Describes the pending proposals and the lease, for diagnostics.
+   */
   String describe() {
     long now = clock.nanos();
     long oldest = open.stream().mapToLong(open -> now - open.sinceNanos()).max().orElse(0);
@@ -176,7 +188,9 @@ final class Proposer implements Agreement {
     }
   }
 
-  /** The library calls it when the entry was applied here, or with what went wrong. */
+  /**
+   * The callback that JRaft runs when the entry has been applied here, or has failed.
+   */
   private final class Proposal implements Closure {
 
     private final long sinceNanos;
@@ -196,8 +210,7 @@ final class Proposer implements Agreement {
     }
 
     /**
-     * EBUSY is said only of what was not queued. EPERM is said of that as well, but also of what
-     * was queued before the leader stepped down, and may be agreed upon all the same.
+     * JRaft returns EBUSY only for an entry that was not queued. It returns EPERM for such an entry too, but also for an entry that was queued before the leader stepped down and may still be committed.
      */
     @Override
     public void run(Status status) {

@@ -27,8 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
- * A server's part of the replicated store: one port, and a member of every shard's group. A shard
- * is served by the server that leads its group. Thread-safe.
+ * One server's part of the replicated store: one port, and a member of every shard's Raft group. A shard is served by the server that leads its group. Thread-safe.
  */
 final class RaftCluster implements SharedStore {
 
@@ -77,14 +76,13 @@ final class RaftCluster implements SharedStore {
   }
 
   /**
-   * Opens the port and the members; leaders are elected afterwards. Throws if an option cannot be
-   * used, the port is taken, or other members contradict these settings.
+   * Opens the port and the members; leaders are elected afterwards. Throws if an option is invalid, the port is in use, or other members contradict these settings.
    */
   static RaftCluster open(StorageSettings settings, StorageContext context, int shards) {
     if (Files.exists(directory(settings, shards))) {
       throw StorageException.refused(
           "escrowmq.cluster.shards is " + shards + ", and this server has more in its store",
-          "Set it as it was: it may grow, and never shrinks.");
+          "Restore the previous value: the number of shards may grow, but never shrink.");
     }
     RaftCluster cluster =
         new RaftCluster(RaftOptions.of(settings.options()), settings, context, shards);
@@ -108,7 +106,9 @@ final class RaftCluster implements SharedStore {
     return cluster;
   }
 
-  /** Certificates, or else the secret that only members on the same machine can read. */
+  /**
+   * Returns the authentication method: certificates, or else a secret that only members on the same machine can read.
+   */
   private static MemberProof proof(RaftOptions options, Path directory, MemberList list) {
     if (options.tls().isPresent()) {
       return options.tls().get();
@@ -126,13 +126,15 @@ final class RaftCluster implements SharedStore {
           TimeSource.system());
     } catch (IOException e) {
       throw StorageException.fatal(
-          "the secret by which members know each other cannot be kept: " + e.getMessage(),
+          "the secret with which members authenticate each other cannot be stored: " + e.getMessage(),
           "Make " + directory + " writable for this account.",
           e);
     }
   }
 
-  /** Where a member keeps its part of a shard. */
+  /**
+   * Returns the directory of a member's replica of a shard.
+   */
   static Path directory(StorageSettings settings, int shard) {
     return settings.directory().resolve("shard-" + shard);
   }
@@ -203,8 +205,8 @@ final class RaftCluster implements SharedStore {
         .map(open -> open.store().storage(lease.epoch()))
         .orElseThrow(() ->
             StorageException.retriable(
-                "shard " + lease.shard() + " is led by another server since",
-                "Nothing is to do: that server serves it."));
+                "shard " + lease.shard() + " is now led by another server",
+                "No action is needed: that server serves the shard."));
   }
 
   @Override
@@ -257,7 +259,9 @@ final class RaftCluster implements SharedStore {
     listener.set(wanted);
   }
 
-  /** What each member here does and waits for, for those who look why nothing moves. */
+  /**
+   * Describes the state of each local member, for diagnostics.
+   */
   String describe() {
     return String.join("\n", groups.stream().map(ShardGroup::describe).toList());
   }

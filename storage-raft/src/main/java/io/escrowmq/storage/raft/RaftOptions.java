@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The engine's own settings, as the options below explain them, and those of the commitlogs. */
+/**
+ * The engine's own settings, as described by the options below, and the settings of the members' commitlogs.
+ */
 record RaftOptions(
     List<Endpoint> members,
     Endpoint self,
@@ -27,28 +29,26 @@ record RaftOptions(
     long witnessBytes,
     Map<String, String> commitLog) {
 
-  /** Filled in by the server with its advertised address if it is not set. */
+  /**
+   * If this option is not set, the server fills in its advertised address.
+   */
   static final String ADDRESS = "address";
 
   private static final StorageOption MEMBERS =
       StorageOption.text(
               "members",
               "",
-              "The servers that keep every message, as `host:port,host:port,host:port`: three or"
-                  + " five, the same text on all of them. At these ports they speak to each other."
-                  + " After `./mq cluster member add` or `remove` the members go by what they agreed"
-                  + " upon, and name it in their logs.")
+              "The servers that keep every message, as `host:port,host:port,host:port`:" + " three or five, the same text on all of them. Members communicate with each" + " other on these ports. After `./mq cluster member add` or `remove`, the" + " members use the agreed list instead and log it.")
           .ifUnset("required by `raft`");
   private static final StorageOption SELF =
       StorageOption.text(
-              ADDRESS, "", "Which of `members` this server is, where its host does not say it.")
+              ADDRESS, "", "The entry of `members` that denotes this server, if the host alone does not" + " identify it.")
           .ifUnset("`escrowmq.advertised-address`");
   private static final StorageOption CERTIFICATE =
       StorageOption.text(
               "tls-certificate",
               "",
-              "PEM file of this member's certificate chain. Members prove to each other who they are;"
-                  + " only if all are on one machine they need no certificates.")
+              "PEM file of this member's certificate chain. Members authenticate each" + " other; they need no certificates only if all are on one machine.")
           .ifUnset("none");
   private static final StorageOption KEY =
       StorageOption.text("tls-key", "", "PEM file of its key: PKCS#8 without a password.")
@@ -57,14 +57,13 @@ record RaftOptions(
       StorageOption.text(
               "tls-authority",
               "",
-              "PEM file of the authority that signs the members' certificates, and nothing else:"
-                  + " whoever has one of them is a member.")
+              "PEM file of the authority that signs the members' certificates, and nothing" + " else: any holder of such a certificate counts as a member.")
           .ifUnset("none");
   private static final StorageOption ELECTION =
       StorageOption.duration(
           "election-timeout",
           Duration.ofSeconds(1),
-          "A leader that is silent for so long is replaced.");
+          "A leader that has not been heard from for this time is replaced.");
   private static final StorageOption WITNESS =
       StorageOption.text(
           "witness",
@@ -76,8 +75,7 @@ record RaftOptions(
       StorageOption.size(
           "witness-log-bytes",
           10L << 30,
-          "So much of the log a witness keeps for a member that is away, of all shards together."
-              + " What does not fit has one copy only, until that member is back.");
+          "The amount of log that a witness keeps for an absent member, for all shards" + " together. Data beyond this limit has only one copy until that member is back.");
 
   private static final StorageOption CHECKPOINT_BYTES = commitLog("checkpoint-log-bytes");
   private static final StorageOption CHECKPOINT_INTERVAL = commitLog("checkpoint-interval-ms");
@@ -85,21 +83,27 @@ record RaftOptions(
   private static final List<StorageOption> OWN =
       List.of(MEMBERS, SELF, CERTIFICATE, KEY, AUTHORITY, ELECTION, WITNESS, WITNESS_BYTES);
 
-  /** In the order of the reference page; what members' commitlogs can be told comes last. */
+  /**
+   * In the order of the reference page, with the options of the members' commitlogs last.
+   */
   static final List<StorageOption> ALL =
       Stream.concat(OWN.stream(), new CommitLogStorageProvider().options().stream()).toList();
 
-  /** The commitlog knows it too: it stays among what it is told. */
+  /**
+   * Returns an option that the commitlog also uses, so it is still passed on to the commitlog.
+   */
   private static StorageOption commitLog(String key) {
     return new CommitLogStorageProvider()
         .options().stream().filter(option -> option.key().equals(key)).findFirst().orElseThrow();
   }
 
-  /** Reads a store's options; {@code InvalidOptions} if one is unknown or impossible. */
+  /**
+   * Parses a store's options. Throws {@code InvalidOptions} if an option is unknown or invalid.
+   */
   static RaftOptions of(Map<String, String> options) {
     OptionReader reader = new OptionReader(RaftStorageProvider.ID, options);
     Map<String, String> commitLog = ofCommitLog(options);
-    commitLog.keySet().forEach(key -> reader.verbatim(key, "")); // the commitlog judges them
+    commitLog.keySet().forEach(key -> reader.verbatim(key, "")); // the commitlog validates these
     List<Endpoint> members = members(reader);
     Endpoint self = self(reader, members);
     Optional<MemberTls> tls = tls(reader, members);
@@ -128,7 +132,9 @@ record RaftOptions(
     return witness;
   }
 
-  /** What is set for the members' commitlogs. */
+  /**
+   * Returns the options for the members' commitlogs.
+   */
   static Map<String, String> ofCommitLog(Map<String, String> options) {
     Map<String, String> commitLog = new HashMap<>(options);
     OWN.forEach(option -> commitLog.remove(option.key()));
@@ -188,8 +194,7 @@ record RaftOptions(
       if (!members.stream().allMatch(RaftOptions::isHere)) {
         reader.refuse(
             CERTIFICATE.key(),
-            "is missing, with tls-key and tls-authority: members on several machines prove to each"
-                + " other who they are");
+            "is missing, with tls-key and tls-authority: members on several machines must" + " authenticate each other");
       }
       return Optional.empty();
     }
@@ -201,7 +206,9 @@ record RaftOptions(
     }
   }
 
-  /** Whether the address is of this machine alone. */
+  /**
+   * Whether the address resolves to a loopback address.
+   */
   static boolean isHere(Endpoint member) {
     try {
       return InetAddress.getByName(member.getIp()).isLoopbackAddress();
@@ -210,16 +217,20 @@ record RaftOptions(
     }
   }
 
-  /** Whether the operator wrote that nobody else is meant. */
+  /**
+   * Whether the address is literally a loopback address or {@code localhost}, so that the operator clearly meant this machine only.
+   */
   static boolean isWrittenAsLocal(Endpoint member) {
     try {
       return InetAddress.ofLiteral(member.getIp()).isLoopbackAddress();
     } catch (IllegalArgumentException e) {
-      return member.getIp().equalsIgnoreCase("localhost"); // a name
+      return member.getIp().equalsIgnoreCase("localhost"); // a host name
     }
   }
 
-  /** Null if the text is no address. */
+  /**
+   * Parses {@code host:port}, or returns null if the text is not a valid address.
+   */
   static @Nullable Endpoint endpoint(String text) {
     int colon = text.lastIndexOf(':');
     try {

@@ -20,8 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A member's directories for commands: each shard's store is a commitlog. One that no server has
- * opened yet is what the member begins with ({@link PreparedStore}).
+ * Gives offline commands access to a member's directories, in which each shard's store is a commitlog. A store that no server has opened yet becomes the member's initial data ({@link PreparedStore}).
  */
 final class RaftShardFiles implements ShardFiles {
 
@@ -30,12 +29,16 @@ final class RaftShardFiles implements ShardFiles {
   private static final String STORE = "store";
   private static final String AGREEMENT = "agreement";
 
-  /** What the library keeps there. */
+  /**
+   * Returns the directory of JRaft's files for a shard.
+   */
   static Path agreement(StorageSettings settings, int shard) {
     return RaftCluster.directory(settings, shard).resolve(AGREEMENT);
   }
 
-  /** The commitlog's settings there. */
+  /**
+   * Returns the settings of a shard's commitlog.
+   */
   static StorageSettings store(StorageSettings settings, int shard) {
     return new StorageSettings(
         RaftCluster.directory(settings, shard).resolve(STORE),
@@ -84,7 +87,7 @@ final class RaftShardFiles implements ShardFiles {
       }
       if (new ReceivedLog(agreement).goesBeyond(end)) {
         throw StorageException.refused(
-            PREFIX + shard + " was stopped before this member knew whether all it has was agreed",
+            PREFIX + shard + " was stopped before this member knew whether all its entries were committed",
             "Start the servers, wait until './mq cluster status' says that all is well, and stop"
                 + " them; or have a running server make a backup, and restore that.");
       }
@@ -124,20 +127,21 @@ final class RaftShardFiles implements ShardFiles {
     }
   }
 
-  /** Whatever is written there now would never reach the others. */
+  /**
+   * Rejects a shard on which a server has already run, because data written there now would never reach the other members.
+   */
   private static void refuseBegun(StorageSettings settings, int shard) {
     if (Files.isDirectory(agreement(settings, shard))) {
       throw StorageException.refused(
           "a server was started on " + settings.directory() + " already, and has " + PREFIX + shard,
-          "Only servers without data can be given some. Stop them all, move their directories away,"
-              + " copy again here, and start them.");
+          "Data can be copied only to servers without data. Stop all servers, move their" + " directories away, copy again here, and start them.");
     }
   }
 
   private static StorageException unusable(Path directory, IOException e) {
     return StorageException.fatal(
         directory + " cannot be used: " + e,
-        "Check that this account may write there, and that there is room.",
+        "Check that this account may write there, and that the disk has free space.",
         e);
   }
 }

@@ -12,7 +12,9 @@ import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import java.util.List;
 import java.util.Optional;
 
-/** The engine under the id {@code raft}. */
+/**
+ * Provides the storage engine with the id {@code raft}.
+ */
 public final class RaftStorageProvider implements StorageProvider {
 
   /** The id of this engine. */
@@ -34,7 +36,9 @@ public final class RaftStorageProvider implements StorageProvider {
     new CommitLogStorageProvider().check(settings.withOptions(options.commitLog()));
   }
 
-  /** A member alone decides nothing: its part of a shard is served by a server of the group. */
+  /**
+   * Always fails, because a single member cannot commit anything. A replica can be served only by a server of the group.
+   */
   @Override
   public Storage open(StorageSettings settings, StorageContext context) {
     throw StorageException.refused(

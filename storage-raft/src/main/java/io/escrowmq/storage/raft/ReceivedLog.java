@@ -13,12 +13,13 @@ import io.escrowmq.storage.raft.library.SyncTimes;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** What a stopped member has received and synced, agreed or not, in the library's directory. */
+/**
+ * The entries that a stopped member has received and synced, committed or not, in JRaft's directory.
+ */
 record ReceivedLog(Path directory) {
 
   /**
-   * True if the newest piece that can count goes beyond this log position: the member was stopped
-   * before it applied that, and it may have been acknowledged.
+   * Whether the newest valid chunk extends beyond the given log position. If so, the member stopped before applying that chunk, which may have been acknowledged.
    */
   boolean goesBeyond(long end) {
     LogStorage log = new LibraryLog(NodeSetup.log(directory), new SyncTimes(TimeSource.system()));
@@ -28,7 +29,7 @@ record ReceivedLog(Path directory) {
     options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
     if (!log.init(options)) {
       throw StorageException.fatal(
-          "the agreed log in " + directory + " cannot be read",
+          "the Raft log in " + directory + " cannot be read",
           "Stop the server that has it open; else take the data of another member.");
     }
     try {

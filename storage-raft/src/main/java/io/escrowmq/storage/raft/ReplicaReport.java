@@ -14,11 +14,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What the members that are there said last of each shard's copies: its leader knows best. */
+/**
+ * Reports each shard's replicas from the last states of the reachable members. The leader's view takes precedence.
+ */
 record ReplicaReport(
     List<Endpoint> members, Optional<Endpoint> witness, Map<String, MemberState> states) {
 
-  /** A shard's leader by its own account. */
+  /**
+   * A member that reports itself as a shard's leader.
+   */
   private record Leader(String member, MemberState.Led shard) {}
 
   static ReplicaReport of(MemberList list, List<MemberState> states) {
@@ -56,7 +60,9 @@ record ReplicaReport(
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  /** Who is no member any more has a vote, or leads, until the others have taken that over. */
+  /**
+   * Adds removed members, which keep their vote or leadership until the other members have taken over.
+   */
   private static void addFormer(Leader leader, Set<String> all) {
     all.add(leader.member());
     leader.shard().followers().stream()

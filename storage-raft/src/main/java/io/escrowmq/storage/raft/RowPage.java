@@ -10,10 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Rows of a shard's tables by key, for another member; {@code more} if some did not fit. */
+/**
+ * A page of a shard's table rows in key order, for another member. {@code more} is true if some rows did not fit.
+ */
 record RowPage(List<TableRow> rows, boolean more) {
 
-  /** A page ends with the row that reaches it. */
+  /**
+   * A page ends with the row that reaches this size.
+   */
   private static final int ENOUGH_BYTES = 2 << 20;
 
   private static final int MOST_ROWS = 10_000;
@@ -22,7 +26,9 @@ record RowPage(List<TableRow> rows, boolean more) {
     rows = List.copyOf(rows);
   }
 
-  /** What a member with a store answers. */
+  /**
+   * Builds the response of a member with a store.
+   */
   static RowPage of(Tables tables, MemberCall.ReadRows call) {
     Optional<Bytes> after =
         call.after().equals(Bytes.EMPTY) ? Optional.empty() : Optional.of(call.after());
@@ -40,7 +46,9 @@ record RowPage(List<TableRow> rows, boolean more) {
     return new RowPage(fitting, isCut || (found.size() == limit && limit < call.limit()));
   }
 
-  /** The names as keys. */
+  /**
+   * Returns a page with the table names as keys.
+   */
   static RowPage ofNames(Tables tables) {
     return new RowPage(
         tables.names().stream()

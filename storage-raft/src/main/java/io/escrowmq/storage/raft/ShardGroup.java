@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's part in one shard's group. A thread of its own opens the member, and again after a
- * failure: the library ends it for good when a write fails, even for want of room. Thread-safe.
+ * This server's participation in one shard's Raft group. A dedicated thread opens the member and reopens it after a failure, because JRaft stops a node permanently when a write fails, even for lack of disk space. Thread-safe.
  */
 final class ShardGroup implements AutoCloseable {
 
@@ -25,10 +24,14 @@ final class ShardGroup implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-  /** Longer than a node and its store need to end, but for what a broken disk holds up. */
+  /**
+   * Longer than a node and its store need to stop, unless a failing disk blocks them.
+   */
   private static final Duration END_PATIENCE = Duration.ofSeconds(60);
 
-  /** So often per election time-out the member is looked after. */
+  /**
+   * The number of maintenance rounds per election timeout.
+   */
   private static final int ROUNDS = 8;
 
   private final GroupSettings settings;
@@ -44,14 +47,15 @@ final class ShardGroup implements AutoCloseable {
   private volatile @Nullable Exception failure;
   private volatile boolean closing;
 
-  /** How far this member is: open, or filling its store, which may take as long as a copy does. */
+  /**
+   * The member's phase: open, or filling its store, which can take as long as a full copy.
+   */
   private record Phase(@Nullable OpenMember open, @Nullable MemberStore filling) {
     private static final Phase CLOSED = new Phase(null, null);
   }
 
   /**
-   * Begins with {@link #start}. The clock is a real one, by which members trust each other; that of
-   * the context may be a test's. {@code onChange} does not block.
+   * The group starts with {@link #start}. The clock must be a real clock, because members rely on each other's timing; the context's clock may be a test clock. {@code onChange} must not block.
    */
   ShardGroup(
       GroupSettings settings,
@@ -69,7 +73,9 @@ final class ShardGroup implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name(settings.group()).unstarted(this::run);
   }
 
-  /** Begins; the port is open by then. */
+  /**
+   * Starts the group's thread. The port must already be open.
+   */
   void start() {
     thread.start();
   }
@@ -78,12 +84,16 @@ final class ShardGroup implements AutoCloseable {
     return settings;
   }
 
-  /** The open member and its store; empty while it is being opened, and for a witness. */
+  /**
+   * Returns the open member with its store, or empty while it is being opened and for a witness.
+   */
   Optional<ShardMember> member() {
     return phase.open() instanceof ShardMember open ? Optional.of(open) : Optional.empty();
   }
 
-  /** Log position up to which this member has what was agreed; 0 if it has no part in it yet. */
+  /**
+   * Returns the log position up to which this member has the committed log, or 0 if it does not participate yet.
+   */
   long end() {
     Phase now = phase;
     if (now.open() != null) {
@@ -100,24 +110,32 @@ final class ShardGroup implements AutoCloseable {
     return settings.isWitness() ? MemberState.Keeps.LOG : MemberState.Keeps.STORE;
   }
 
-  /** The leadership if this member leads, as far as it knows. */
+  /**
+   * Returns the proposer if this member believes that it is the leader.
+   */
   Optional<Proposer> proposer() {
     return member().flatMap(open -> Optional.ofNullable(open.proposer()));
   }
 
-  /** The leadership, if a majority has just confirmed it. */
+  /**
+   * Returns the proposer if a majority has just confirmed this member's leadership.
+   */
   Optional<Proposer> leadership() {
     return proposer().filter(Proposer::isCurrent);
   }
 
-  /** Hands a leadership that this member still has to another, or to who has most of the log. */
+  /**
+   * If this member still leads in the given epoch, transfers the leadership to the given member, or else to the member with the longest log.
+   */
   void handOver(long epoch, Optional<PeerId> to) {
     member()
         .filter(open -> proposer().filter(leading -> leading.epoch() == epoch).isPresent())
         .ifPresent(open -> open.handOver(to.orElse(PeerId.ANY_PEER)));
   }
 
-  /** False while this member has no vote, because it has nothing or had nothing a while ago. */
+  /**
+   * Returns false while this member has no vote, because it has no data or recently had none.
+   */
   boolean isVoter() {
     return admission.hasStanding() && !admission.isJoining() && outside().isEmpty();
   }
@@ -126,12 +144,16 @@ final class ShardGroup implements AutoCloseable {
     return admission.outside();
   }
 
-  /** Why the member is not open now, if opening it failed. */
+  /**
+   * Returns the reason why the member is not open, if opening it failed.
+   */
   Optional<Exception> failure() {
     return phase.open() == null ? Optional.ofNullable(failure) : Optional.empty();
   }
 
-  /** Why this member falls behind the others now, if its disk has no room; it goes on by itself. */
+  /**
+   * Returns the reason why this member is falling behind, if its disk is full. The member recovers automatically.
+   */
   Optional<StorageException.Full> waitsForRoom() {
     return member().flatMap(ShardMember::waitsForRoom);
   }
@@ -194,7 +216,7 @@ final class ShardGroup implements AutoCloseable {
       } catch (IOException | RuntimeException e) {
         failure = e;
         String remedy = e instanceof StorageException known ? known.remedy() : "";
-        log.error("{} is not open here for now. {}", settings.group(), remedy, e);
+        log.error("{} is temporarily not open on this server. {}", settings.group(), remedy, e);
       }
       boolean lasted = clock.nanos() - began > LONGEST_PAUSE.toNanos();
       pause = lasted ? FIRST_PAUSE : pause;
@@ -208,7 +230,9 @@ final class ShardGroup implements AutoCloseable {
     }
   }
 
-  /** From opening the member to its end. */
+  /**
+   * Opens the member and runs it until it stops.
+   */
   private void serve(long began) throws IOException {
     boolean isNew = !admission.hasStanding();
     Optional<Configuration> voters = admit();
@@ -235,7 +259,9 @@ final class ShardGroup implements AutoCloseable {
     }
   }
 
-  /** Until it fails or is not wanted any more; closes it. */
+  /**
+   * Maintains the member until it fails or is no longer needed, then closes it.
+   */
   private void lookAfter(OpenMember opened) throws IOException {
     try (opened) {
       phase = new Phase(opened, null);
@@ -264,7 +290,9 @@ final class ShardGroup implements AutoCloseable {
     }
   }
 
-  /** Returns when this member has begun the group with the store that lies here, or is closed. */
+  /**
+   * Returns when this member has bootstrapped the group from the prepared store, or has been closed.
+   */
   private void beginWithData() throws IOException {
     PreparedStore store =
         new PreparedStore(new OtherMembers(settings, transport, () -> closing, clock));
@@ -283,7 +311,7 @@ final class ShardGroup implements AutoCloseable {
   private Optional<Configuration> admit() throws IOException {
     Optional<Configuration> voters = Optional.empty();
     while (voters.isEmpty() && !closing) {
-      // Somebody may have put it there while this member waited.
+      // An operator may have placed the store there while this member was waiting.
       if (!settings.isWitness() && !admission.hasStanding() && PreparedStore.isIn(settings)) {
         beginWithData();
       } else {
@@ -297,8 +325,7 @@ final class ShardGroup implements AutoCloseable {
   }
 
   /**
-   * A leader trusts that whoever answered it votes for nobody else during an election time-out.
-   * This member may have answered just before it was closed, and does not know any more.
+   * Waits for one election timeout. A leader relies on a member that responded to it not voting for another candidate during that time. This member may have responded just before it was closed, and no longer knows.
    */
   private void awaitOldPromises(long began) {
     if (settings.members().size() > 1) {
@@ -323,7 +350,9 @@ final class ShardGroup implements AutoCloseable {
     }
   }
 
-  /** What this member does and waits for, for those who look why nothing moves. */
+  /**
+   * Describes this member's state, for diagnostics.
+   */
   String describe() {
     OpenMember open = phase.open();
     return settings.group()
@@ -339,10 +368,10 @@ final class ShardGroup implements AutoCloseable {
     closing = true;
     wakeUp.release();
     try {
-      thread.join(END_PATIENCE.toMillis()); // returns at once if it never began
+      thread.join(END_PATIENCE.toMillis()); // returns immediately if the thread never started
       if (thread.isAlive()) {
         log.error(
-            "{} has not ended within {} s and is left behind: {}",
+            "{} has not stopped within {} s and is abandoned: {}",
             settings.group(),
             END_PATIENCE.toSeconds(),
             describe());

@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the library calls, one call at a time on its own thread: gives the store what was agreed,
- * and says when this member leads. An exception ends the member; {@link ShardGroup} opens it again.
+ * The JRaft state machine of a member with a store. Applies committed entries to the store and tracks this member's leadership. JRaft calls it sequentially on its own thread. An exception stops the member, and {@link ShardGroup} reopens it.
  */
 final class ShardMachine extends MemberMachine {
 
@@ -41,7 +40,9 @@ final class ShardMachine extends MemberMachine {
   private volatile boolean resigning;
   private volatile long lastLed;
 
-  /** What the library's thread does, and since when. */
+  /**
+   * The current activity of JRaft's thread, and its start time.
+   */
   private record Activity(String what, long sinceNanos) {}
 
   ShardMachine(
@@ -55,12 +56,16 @@ final class ShardMachine extends MemberMachine {
     this.activity = new Activity("nothing", clock.nanos());
   }
 
-  /** This leadership; null while another member leads. */
+  /**
+   * Returns the proposer of the current leadership, or null while another member leads.
+   */
   @Nullable Proposer proposer() {
     return proposer;
   }
 
-  /** Bytes of entries applied since the member was opened. */
+  /**
+   * Returns the size of the entries applied since the member was opened, in bytes.
+   */
   long bytesApplied() {
     return bytesApplied.get();
   }
@@ -96,8 +101,7 @@ final class ShardMachine extends MemberMachine {
   }
 
   /**
-   * Called when all entries of earlier leaders were applied here; and again for the same epoch
-   * after a vain attempt to hand over: the store cannot begin it again, and takes a new one.
+   * Called when all entries of earlier leaders have been applied here. Also called again for the same epoch after a failed leadership transfer; the store cannot lead in that epoch again, so a new epoch is started.
    */
   @Override
   public void onLeaderStart(long epoch) {
@@ -112,7 +116,7 @@ final class ShardMachine extends MemberMachine {
     try {
       store.current().lead(epoch, next);
     } catch (RuntimeException e) {
-      fail(e); // the library would only log it
+      fail(e); // JRaft would only log the exception
       return;
     }
     proposer = next;
@@ -138,13 +142,15 @@ final class ShardMachine extends MemberMachine {
     try {
       store.current().follow();
     } catch (RuntimeException e) {
-      fail(e); // the library would only log it
+      fail(e); // JRaft would only log the exception
     }
     begin("nothing");
     wakeUp();
   }
 
-  /** This member must not go on in its epoch, or cannot. */
+  /**
+   * Requests that this member step down, because it must not or cannot continue in its epoch.
+   */
   void resign() {
     resigning = true;
     wakeUp();
@@ -154,7 +160,9 @@ final class ShardMachine extends MemberMachine {
     return lastLed;
   }
 
-  /** True once after each time when the leadership has to end. */
+  /**
+   * Returns true once for each request to step down.
+   */
   boolean takeResignation() {
     boolean taken = resigning;
     resigning = false;
@@ -172,8 +180,7 @@ final class ShardMachine extends MemberMachine {
   }
 
   /**
-   * The store is its own snapshot: all that is written is which state of it is safe. That takes
-   * seconds, and entries are applied meanwhile.
+   * Saves a snapshot. The store itself is the snapshot, so only its durable checkpoint is recorded. The checkpoint takes seconds, and entries are applied in the meantime.
    */
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
@@ -191,13 +198,15 @@ final class ShardMachine extends MemberMachine {
       return SnapshotFile.add(writer, state, settings.list())
           ? Status.OK()
           : new Status(RaftError.EIO, "cannot add the checkpoint's file");
-    } catch (RuntimeException | IOException e) { // the library waits for an answer of any kind
-      log.warn("{} has no checkpoint, its log grows: {}", settings.group(), e.getMessage());
+    } catch (RuntimeException | IOException e) { // JRaft waits for a result in every case
+      log.warn("{} could not write a checkpoint, so its Raft log grows: {}", settings.group(), e.getMessage());
       return new Status(RaftError.EIO, "no checkpoint: %s", e.getMessage());
     }
   }
 
-  /** Another member's state, or at the opening its own; the others give what the store lacks. */
+  /**
+   * Loads another member's snapshot, or this member's own at startup. Missing data is fetched from the other members.
+   */
   @Override
   public boolean onSnapshotLoad(SnapshotReader reader) {
     begin("fetches what it lacks");
@@ -206,7 +215,7 @@ final class ShardMachine extends MemberMachine {
       begin("nothing");
       return true;
     } catch (IOException | RuntimeException e) {
-      fail(e); // the library would neither say it nor go on
+      fail(e); // JRaft would neither report the failure nor continue
       return false;
     }
   }
@@ -215,7 +224,9 @@ final class ShardMachine extends MemberMachine {
     activity = new Activity(what, clock.nanos());
   }
 
-  /** What it does and waits for, for those who look why nothing moves. */
+  /**
+   * Describes the state machine's activity, for diagnostics.
+   */
   String describe() {
     Activity now = activity;
     Proposer leading = proposer;

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An open member with its store, the library's node, and what lies between them. */
+/**
+ * An open member with a store: the store, the JRaft node, and the components that connect them.
+ */
 final class ShardMember implements OpenMember {
 
   private static final Logger log = LoggerFactory.getLogger(ShardMember.class);
@@ -55,7 +57,9 @@ final class ShardMember implements OpenMember {
     this.machine = machine;
   }
 
-  /** Opens a member on its store; blocks, also for what it has to fetch from others. */
+  /**
+   * Opens a member on its store. Blocks, including while missing data is fetched from other members.
+   */
   static ShardMember open(
       GroupSettings settings,
       Configuration founders,
@@ -78,14 +82,18 @@ final class ShardMember implements OpenMember {
     return member;
   }
 
-  /** A real clock, as others trust in how long this member waits, and what wakes its group. */
+  /**
+   * A real clock, because other members rely on how long this member waits, and the callback that wakes the group's thread.
+   */
   record Surroundings(TimeSource clock, Runnable wakeUp) {}
 
   ReplicaStore store() {
     return store.current();
   }
 
-  /** The leadership if this member leads; it may not be confirmed yet. */
+  /**
+   * Returns the proposer if this member leads. The leadership may not be confirmed yet.
+   */
   @Nullable Proposer proposer() {
     return machine.proposer();
   }
@@ -98,11 +106,14 @@ final class ShardMember implements OpenMember {
   @Override
   public @Nullable Throwable failure() {
     Throwable failed = machine.failure();
-    // A leader whose disk failed refuses writes: without one, the library would never hear of it.
+    // A leader with a failed disk rejects writes, and without a write JRaft would never notice the
+    // failure.
     return failed != null ? failed : store.current().failure().orElse(null);
   }
 
-  /** Why nothing is added to this member's store now, if there is no room. */
+  /**
+   * Returns the reason why nothing can be added to this member's store, if its disk is full.
+   */
   Optional<StorageException.Full> waitsForRoom() {
     return store.waitsForRoom();
   }
@@ -149,21 +160,22 @@ final class ShardMember implements OpenMember {
   }
 
   /**
-   * An elected member serves when its store has all that was agreed: without room it would keep
-   * everybody waiting. It cannot hand over: the library has not begun its leadership.
+   * Steps down if this member was elected while its disk is full. An elected member serves only once its store has all committed entries, so it would block the whole group. It cannot transfer the leadership, because JRaft has not started it.
    */
   private void leaveTheLeadWithoutRoom() {
     if (settings.list().stores().size() > 1
         && machine.proposer() == null
         && node.isLeader(false)
         && waitsForRoom().isPresent()) {
-      log.info("{} was elected to lead and has no room: others shall lead", settings.group());
+      log.info("{} elected this member, but its disk is full: it steps down so that another member" + " can lead", settings.group());
       long epoch = askForVote(0);
       long _ = askForVote(epoch + 1);
     }
   }
 
-  /** Ends a leadership that must not go on, also where no other member can take it. */
+  /**
+   * Ends a leadership that must not continue, even if no other member can take it over.
+   */
   private void takeNewEpoch() {
     long epoch = machine.lastLed() + 1;
     if (node.isLeader(false)) {
@@ -173,8 +185,7 @@ final class ShardMember implements OpenMember {
   }
 
   /**
-   * Has the node asked for its vote by one whose log is empty, who does not get it; in a later
-   * epoch than its own the node follows from then on. Returns the node's epoch after that.
+   * Sends the local node a vote request from a candidate with an empty log, which is denied. If the request's epoch is newer than the node's, the node becomes a follower. Returns the node's resulting epoch.
    */
   private long askForVote(long epoch) {
     String self = node.getNodeId().getPeerId().toString();
@@ -194,15 +205,17 @@ final class ShardMember implements OpenMember {
         : 0;
   }
 
-  /** Hands the leadership over; if nobody can take it, this member begins a new epoch. */
+  /**
+   * Transfers the leadership. If no member can take it, this member starts a new epoch.
+   */
   void handOver(PeerId to) {
     Proposer leading = machine.proposer();
     if (leading != null) {
-      leading.end(); // the other one may lead before this one notices
+      leading.end(); // the new leader may start before this member notices
     }
     Status status = node.transferLeadershipTo(to);
     if (!status.isOk() && node.isLeader(false)) {
-      log.info("{} is led here still: {}", settings.group(), status.getErrorMsg());
+      log.info("the leadership of {} could not be transferred: {}", settings.group(), status.getErrorMsg());
       machine.resign();
     }
   }
@@ -215,7 +228,9 @@ final class ShardMember implements OpenMember {
         + waitsForRoom().map(full -> "; waits for room: " + full.getMessage()).orElse("");
   }
 
-  /** Says when this member's store has everything that was acknowledged before the call. */
+  /**
+   * Notifies the listener when this member's store has everything that was acknowledged before the call.
+   */
   void onNewest(ReadIndexClosure listener) {
     node.readIndex(new byte[0], listener);
   }

@@ -12,14 +12,13 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The library's snapshot of a shard: the store is its own, so the file only says which state of it
- * is safe. Beside it are the members, because entries that the library drops name them. Big-endian:
- * magic "EMQS" (4), version (4), store id, epoch, index, end, first position (8 each), CRC-32C of
- * all that (4).
+ * JRaft's snapshot of a shard. The store itself is the snapshot, so the file only records the store's durable checkpoint. A second file holds the member list, because JRaft drops the entries that contain it. The format is big-endian: magic "EMQS" (4), version (4), store id, epoch, index, end, first position (8 each), CRC-32C of all preceding bytes (4).
  */
 final class SnapshotFile {
 
-  /** Its name in the snapshot's folder. */
+  /**
+   * The file's name in the snapshot folder.
+   */
   static final String NAME = "checkpoint";
 
   private static final String MEMBERS = "members";
@@ -30,7 +29,9 @@ final class SnapshotFile {
 
   private SnapshotFile() {}
 
-  /** Puts a state and the members into a new snapshot; false if the library does not take them. */
+  /**
+   * Adds a checkpoint and the member list to a new snapshot. Returns false if JRaft does not accept the files.
+   */
   static boolean add(SnapshotWriter snapshot, ReplicaCheckpoint state, MemberList list)
       throws IOException {
     Path folder = Path.of(snapshot.getPath());
@@ -39,11 +40,13 @@ final class SnapshotFile {
     return snapshot.addFile(NAME) && snapshot.addFile(MEMBERS);
   }
 
-  /** The state that a snapshot names; the list takes its members if it has older ones. */
+  /**
+   * Returns a snapshot's checkpoint, and updates the member list if the snapshot's list is newer.
+   */
   static ReplicaCheckpoint take(SnapshotReader snapshot, MemberList list) throws IOException {
     Path folder = Path.of(snapshot.getPath());
     Path members = folder.resolve(MEMBERS);
-    if (Files.exists(members)) { // the first version wrote none
+    if (Files.exists(members)) { // the first version did not write this file
       list.offer(MemberList.Agreed.parse(Files.readString(members)));
     }
     return read(folder);
@@ -69,7 +72,7 @@ final class SnapshotFile {
         || in.getInt() != MAGIC
         || in.getInt() != VERSION
         || in.getInt(BODY_BYTES) != checksum(in)) {
-      throw new IOException(file + " is no snapshot of a shard, or damaged");
+      throw new IOException(file + " is not a snapshot of a shard, or is damaged");
     }
     long storeId = in.getLong();
     EntryId entry = new EntryId(in.getLong(), in.getLong());

@@ -18,7 +18,9 @@ record StoreCopier(OtherMembers others) {
 
   private static final Logger log = LoggerFactory.getLogger(StoreCopier.class);
 
-  /** Has the member make a copy, and fetches it into a new folder if there is room for it. */
+  /**
+   * Asks the member to create a copy, and fetches the copy into a new folder if there is enough disk space.
+   */
   void fetch(Endpoint member, Path folder, long roomBytes) throws IOException {
     GroupSettings settings = others.settings();
     CopyList list = CopyList.decode(others.ask(member, new MemberCall.BeginCopy(settings.shard())));
@@ -67,7 +69,7 @@ record StoreCopier(OtherMembers others) {
         while (part.hasRemaining()) {
           int _ = out.write(part);
         }
-        out.force(false); // all of it at once would hold up whoever syncs on the same disk
+        out.force(false); // syncing the whole file at once would stall other syncs on the same disk
       }
       out.force(true);
     }
@@ -77,7 +79,7 @@ record StoreCopier(OtherMembers others) {
     try {
       byte[] _ = others.ask(member, new MemberCall.EndCopy(others.settings().shard(), copy));
     } catch (IOException e) {
-      log.info("{} keeps a copy for a while: {}", member, e.getMessage());
+      log.info("the copy on {} could not be released and stays there for a while: {}", member, e.getMessage());
     }
   }
 }

@@ -13,9 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who leads next, where this member leads. Shards go back to the member that should lead them, once
- * it is steady and has the log, so that each server has its share. A member that takes no messages,
- * or is held up by its disk, gives its shards to a better one. Thread-safe.
+ * Selects the next leader of the shards that this member leads. A shard returns to its preferred leader once that member is stable and caught up, so that the load stays balanced. A member that rejects messages or has a slow disk transfers its shards to a fitter member. Thread-safe.
  */
 final class Successors {
 
@@ -23,13 +21,19 @@ final class Successors {
   private static final Duration STEADY = Duration.ofSeconds(20);
   private static final Duration BETWEEN_ATTEMPTS = Duration.ofMinutes(1);
 
-  /** A disk is slow for a moment now and then. */
+  /**
+   * How long a disk must be slow before a shard moves, because every disk is occasionally slow for a moment.
+   */
   private static final Duration LONG_SLOW = Duration.ofMinutes(1);
 
-  /** The last entries come within a moment. */
+  /**
+   * The maximum lag of a successor in bytes, which it can fetch quickly.
+   */
   private static final long CLOSE_BYTES = 16 << 20;
 
-  /** So do those of so long a time: of small messages, few bytes are many to apply. */
+  /**
+   * The maximum lag of a successor in time. With small messages, even a few bytes are many entries to apply.
+   */
   private static final Duration CLOSE = Duration.ofSeconds(2);
 
   private final Members members;
@@ -38,7 +42,9 @@ final class Successors {
   private final PeerId self;
   private final Map<Integer, Long> attempts = new ConcurrentHashMap<>();
 
-  /** Since when another member would lead better. */
+  /**
+   * By shard, the time since which another member has been a fitter leader.
+   */
   private final Map<Integer, Long> worseSince = new ConcurrentHashMap<>();
 
   private record Candidate(PeerId member, Fitness fitness) {}
@@ -51,8 +57,7 @@ final class Successors {
   }
 
   /**
-   * Whether another member should lead a shard instead of this one, and can at once; any will do if
-   * this one is about to stop, or no member any more.
+   * Whether another member should lead a shard instead of this member, and can do so immediately. Any member qualifies if this member is about to stop or has been removed.
    */
   boolean isWantedElsewhere(ShardGroup group, boolean leaving) {
     if (group.leadership().isEmpty()) {
@@ -64,7 +69,9 @@ final class Successors {
     return isBetterElsewhere(group) || isToGoBack(group);
   }
 
-  /** This member takes no messages, or its disk holds up everybody, and another one can help. */
+  /**
+   * Whether this member rejects messages or has a slow disk, and another member is fitter.
+   */
   private boolean isBetterElsewhere(ShardGroup group) {
     int shard = group.settings().shard();
     Fitness own = group.fitness();
@@ -114,12 +121,16 @@ final class Successors {
     return wanted;
   }
 
-  /** Who should lead, or else the first that can at once; one that refuses messages comes last. */
+  /**
+   * Returns the preferred leader, or else the first member that can lead immediately. Members that reject messages come last.
+   */
   Optional<PeerId> next(ShardGroup group) {
     return others(group, Duration.ZERO).findFirst().map(Candidate::member);
   }
 
-  /** Who can lead at once, the best first. */
+  /**
+   * Returns the members that can lead immediately, fittest first.
+   */
   private Stream<Candidate> others(ShardGroup group, Duration steady) {
     return Stream.concat(
             Stream.of(group.settings().preferred()),
@@ -133,7 +144,9 @@ final class Successors {
         .sorted(Comparator.comparingInt(candidate -> candidate.fitness().rank()));
   }
 
-  /** What a member has of the shard, if it can lead at once. */
+  /**
+   * Returns a member's status in the shard if the member can lead immediately.
+   */
   private Optional<MemberState.Standing> standing(
       ShardGroup group, PeerId member, Duration steady) {
     long end = group.member().map(open -> open.store().end()).orElse(Long.MAX_VALUE);

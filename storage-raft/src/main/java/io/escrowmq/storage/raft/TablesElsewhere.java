@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A shard's tables as the members with stores have them, for one without: it tells clients where
- * topics are like every other server. Blocks for answers.
+ * Reads a shard's tables from the members that have stores, so that a witness can serve topic routes like any other server. Blocks for responses.
  */
 record TablesElsewhere(int shard, MemberList members, Transport transport) implements Tables {
 
@@ -21,7 +20,7 @@ record TablesElsewhere(int shard, MemberList members, Transport transport) imple
 
   @Override
   public Optional<TableRow> get(String table, Bytes key) {
-    // No key with this beginning comes before it.
+    // A key sorts before all other keys that have it as a prefix.
     return scan(table, key, Optional.empty(), 1).stream()
         .filter(row -> row.key().equals(key))
         .findFirst();

@@ -40,9 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one port of a member, for the library's protocol and {@link MemberCall}, and the connections
- * to the others. Nothing is read from a connection before its other end has proved that it is a
- * member. The library's commands for administrators are not served. Thread-safe.
+ * A member's single port, for JRaft's protocol and for {@link MemberCall}, and its connections to the other members. No request is read from a connection until the peer has authenticated as a member. JRaft's administrative commands are not served. Thread-safe.
  */
 final class Transport implements AutoCloseable {
 
@@ -62,13 +60,17 @@ final class Transport implements AutoCloseable {
   private final PromptAnswers appends = new PromptAnswers();
   private @Nullable BoltRpcServer server;
 
-  /** Answers the calls of other members; may block. */
+  /**
+   * Handles the requests of other members. May block.
+   */
   @FunctionalInterface
   interface Answerer {
     byte[] answer(MemberCall call) throws IOException;
   }
 
-  /** Asks others at once, and answers after {@link #listen}. No server has an empty proof. */
+  /**
+   * The transport can send requests immediately, and serves requests after {@link #listen}. A server always passes a non-empty proof.
+   */
   Transport(Endpoint self, Optional<? extends MemberProof> proof) {
     this.self = self;
     this.proof = proof.map(MemberProof.class::cast);
@@ -79,7 +81,9 @@ final class Transport implements AutoCloseable {
     this.proof.ifPresent(known -> callers.execute(() -> refresh(known)));
   }
 
-  /** Opens the port, which a server that has just ended may hold for a moment. */
+  /**
+   * Opens the port, with retries because a server that has just stopped may still hold it.
+   */
   void listen(Answerer answerer) {
     for (int attempt = 1; server == null; attempt++) {
       BoltRpcServer next = new BoltRpcServer(listener());
@@ -108,36 +112,42 @@ final class Transport implements AutoCloseable {
     return self;
   }
 
-  /** Options for a node that uses these connections. */
+  /**
+   * Returns the options for a node that uses these connections.
+   */
   MemberOptions nodeOptions() {
     MemberOptions options = new MemberOptions(proof);
     options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MS);
     return options;
   }
 
-  /** Asks another member; blocks. Throws if it does not answer in time, or says why it cannot. */
+  /**
+   * Sends a request to another member. Blocks. Throws if the member does not respond in time or reports an error.
+   */
   byte[] ask(Endpoint member, MemberCall call, Duration patience) throws IOException {
     Object answer;
     try {
       answer = client.invokeSync(member, new CallMessage(call.encode()), patience.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while asking " + member, e);
+      throw new IOException("interrupted while waiting for " + member, e);
     } catch (RemotingException e) {
       throw new IOException("member " + member + " does not answer: " + reason(e), e);
     }
     if (!(answer instanceof CallMessage(byte[] bytes)) || bytes.length == 0) {
-      throw new IOException("member " + member + " answers with something else: " + answer);
+      throw new IOException("member " + member + " sent an unexpected response: " + answer);
     }
     byte[] body = Arrays.copyOfRange(bytes, 1, bytes.length);
     if (bytes[0] != DONE) {
       throw new IOException(
-          "member " + member + " cannot: " + new String(body, StandardCharsets.UTF_8));
+          "member " + member + " reported an error: " + new String(body, StandardCharsets.UTF_8));
     }
     return body;
   }
 
-  /** The library wraps what a connection failed with. */
+  /**
+   * Returns the connection's underlying failure, which JRaft wraps.
+   */
   private static String reason(RemotingException failure) {
     for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof IOException && cause.getMessage() != null) {
@@ -147,7 +157,9 @@ final class Transport implements AutoCloseable {
     return String.valueOf(failure.getMessage());
   }
 
-  /** Renewed certificates are in use some seconds after they are there. */
+  /**
+   * Reloads the credentials periodically, so that renewed certificates take effect within seconds.
+   */
   private void refresh(MemberProof known) {
     try {
       while (!closed.await(REFRESH_SECONDS, TimeUnit.SECONDS)) {
@@ -168,8 +180,7 @@ final class Transport implements AutoCloseable {
   }
 
   /**
-   * A member whose address is of this machine alone listens there alone. On many machines their own
-   * name is such an address in {@code /etc/hosts}: with certificates, others are meant to come.
+   * Creates the listener. A member with a loopback address listens only on that address. However, many machines map their own name to a loopback address in {@code /etc/hosts}, so with certificates such a name listens on all interfaces.
    */
   private com.alipay.remoting.rpc.RpcServer listener() {
     return RaftOptions.isHere(self)
@@ -212,7 +223,7 @@ final class Transport implements AutoCloseable {
         answer = answerer.answer(MemberCall.decode(message.bytes()));
         context.sendResponse(framed(DONE, answer));
       } catch (IOException | RuntimeException e) {
-        log.debug("a member's call fails", e);
+        log.debug("a request from a member failed", e);
         context.sendResponse(framed(FAILED, e.toString().getBytes(StandardCharsets.UTF_8)));
       }
     }

@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who has a vote in a shard's group. Its leader follows the {@link MemberList}: members get their
- * vote when they ask for it and have the log; who is none any more loses it. Thread-safe.
+ * Manages the voters of a shard's group. The leader follows the {@link MemberList}: a member becomes a voter when it asks to and has the log, and a removed member loses its vote. Thread-safe.
  */
 final class Voters {
 
@@ -30,18 +29,28 @@ final class Voters {
   private final Node node;
   private final TimeSource clock;
 
-  /** The library makes one change at a time. */
+  /**
+   * JRaft allows only one configuration change at a time.
+   */
   private final AtomicBoolean changing = new AtomicBoolean();
 
   private volatile long failedNanos;
 
-  /** What a leader says to {@link MemberCall.Join}. */
+  /**
+   * A leader's response to {@link MemberCall.Join}.
+   */
   enum JoinAnswer {
-    /** The caller has no vote; it may ask for one when it has the log. */
+    /**
+     * The caller is not a voter. It may ask to become one when it has the log.
+     */
     NO_VOTE(0),
-    /** It has a vote. */
+    /**
+     * The caller is a voter.
+     */
     VOTER(1),
-    /** It is not on the list of members: not yet, or not any more. */
+    /**
+     * The caller is not on the member list: not yet, or not any more.
+     */
     NO_MEMBER(2);
 
     private final byte code;
@@ -60,7 +69,7 @@ final class Voters {
           return answer;
         }
       }
-      throw new IOException("a leader answers something unknown");
+      throw new IOException("the leader sent an unknown response");
     }
   }
 
@@ -71,16 +80,20 @@ final class Voters {
     this.failedNanos = clock.nanos() - PAUSE.toNanos();
   }
 
-  /** Who has a vote, as the leader knows it; nobody if another member leads. */
+  /**
+   * Returns the voters as the leader knows them, or an empty list if another member leads.
+   */
   List<PeerId> now() {
     try {
       return node.listPeers();
     } catch (IllegalStateException e) {
-      return List.of(); // it has just ceased to lead
+      return List.of(); // this member has just lost the leadership
     }
   }
 
-  /** Removes a member that has lost what it had, or begins to add one; throws if it cannot now. */
+  /**
+   * Removes a member that has lost its data, or starts adding a member. Throws if that is not possible now.
+   */
   JoinAnswer admit(MemberCall.Join call) throws IOException {
     PeerId peer = new PeerId();
     if (!node.isLeader(false) || !peer.parse(call.peer())) {
@@ -105,27 +118,31 @@ final class Voters {
     return JoinAnswer.NO_VOTE;
   }
 
-  /** Takes the vote of somebody who is no member any more; goes on after the return. */
+  /**
+   * Starts removing a voter that is no longer a member. The change completes asynchronously.
+   */
   void removeFormer() {
     if (settings.list().now().version() == 0 || clock.nanos() - failedNanos < PAUSE.toNanos()) {
       return;
     }
     now().stream()
         .filter(peer -> !settings.list().includes(peer.getEndpoint()))
-        .filter(peer -> !peer.equals(node.getNodeId().getPeerId())) // it hands over first
+        .filter(peer -> !peer.equals(node.getNodeId().getPeerId())) // the leader transfers its leadership first
         .filter(this::isDispensable)
         .findFirst()
         .ifPresent(peer -> change("take the vote of " + peer, done -> node.removePeer(peer, done)));
   }
 
-  /** A change that the others cannot agree upon would keep back everything written after it. */
+  /**
+   * Whether the remaining voters can commit the removal. An uncommitted configuration change would block all later writes.
+   */
   private boolean isDispensable(PeerId former) {
     try {
       int staying = node.listPeers().size() - 1;
       long alive = node.listAlivePeers().stream().filter(peer -> !peer.equals(former)).count();
       return alive > staying / 2;
     } catch (IllegalStateException e) {
-      return false; // it has just ceased to lead
+      return false; // this member has just lost the leadership
     }
   }
 
@@ -133,11 +150,11 @@ final class Voters {
     if (!changing.compareAndSet(false, true)) {
       return;
     }
-    log.info("{} is to {}", settings.group(), what);
+    log.info("{} will {}", settings.group(), what);
     try {
       change.accept(status -> changed(what, status.isOk() ? "" : status.getErrorMsg()));
     } catch (IllegalArgumentException e) {
-      changed(what, String.valueOf(e.getMessage())); // it has just been done
+      changed(what, String.valueOf(e.getMessage())); // the change has just been made
     }
   }
 

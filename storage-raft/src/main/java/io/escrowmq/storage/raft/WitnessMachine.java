@@ -16,13 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What the library calls at a witness, one call at a time on a thread of its own. The log is the
- * library's; all that is noted of an agreed piece is how far it leads, by the same rule as in a
- * store. With each snapshot the library drops the log up to the snapshot before.
+ * The JRaft state machine of a witness, called sequentially on its own thread. JRaft keeps the log; for each committed chunk this class records only the log end, by the same rule as a store. With each snapshot, JRaft drops the log up to the previous snapshot.
  */
 final class WitnessMachine extends MemberMachine {
 
-  /** In a witness's snapshots: where its log begins, and whether a store lacks earlier log. */
+  /**
+   * The file in a witness's snapshots that records where its log starts, and whether a store lacks earlier log.
+   */
   private static final String KEPT_FILE = "kept";
 
   private final MemberList list;
@@ -30,7 +30,9 @@ final class WitnessMachine extends MemberMachine {
   private volatile boolean gap;
   private volatile boolean leads;
 
-  /** A witness's log: last entry, end and beginning, and where the next snapshot has it begin. */
+  /**
+   * A witness's log: its last entry, end and start, and the position at which it will start after the next snapshot.
+   */
   record KeptLog(ReplicaCheckpoint last, long droppable) {
 
     long sizeBytes() {
@@ -47,7 +49,9 @@ final class WitnessMachine extends MemberMachine {
     return kept;
   }
 
-  /** True if some store lacks log from before {@link #kept}; the next start knows it too. */
+  /**
+   * Whether a store lacks log from before {@link #kept}. The value is saved with each snapshot and survives a restart.
+   */
   boolean hasGap() {
     return gap;
   }
@@ -84,7 +88,7 @@ final class WitnessMachine extends MemberMachine {
     LogPiece piece = PieceCodec.decode(data);
     ReplicaCheckpoint last = kept.last();
     if (entry.index() <= last.entry().index()) {
-      return; // a store's snapshot may have more than the library knows
+      return; // a store's snapshot may contain more than JRaft knows of
     }
     boolean counts = piece.epoch() == entry.epoch() && piece.from() == last.end();
     long end = counts ? piece.to() : last.end();
@@ -118,13 +122,15 @@ final class WitnessMachine extends MemberMachine {
         done.run(Status.OK());
         return;
       }
-      done.run(new Status(RaftError.EIO, "the library does not take the snapshot's files"));
+      done.run(new Status(RaftError.EIO, "JRaft did not accept the snapshot's files"));
     } catch (IOException e) {
       done.run(new Status(RaftError.EIO, "no snapshot: %s", e.getMessage()));
     }
   }
 
-  /** The one of this member when it is opened, or another member's: the log begins behind that. */
+  /**
+   * Loads this member's own snapshot at startup, or another member's snapshot, after which the log then starts.
+   */
   @Override
   public boolean onSnapshotLoad(SnapshotReader reader) {
     try {

@@ -16,18 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member without a store, which makes two machines with stores a majority when one of them is
- * lost. What was acknowledged may be in its log and in one store alone: so it keeps what any store
- * lacks, and it can win an election. Then it brings a store up to date and hands over.
+ * A member without a store, which lets one of two machines with stores form a majority when the other is lost. Acknowledged data may exist only in the witness's log and in one store, so the witness retains any log that a store lacks, and it can win an election. As leader, it brings a store up to date and transfers the leadership.
  */
 final class WitnessMember implements OpenMember {
 
   private static final Logger log = LoggerFactory.getLogger(WitnessMember.class);
 
-  /** Its snapshots cost nothing, and let the library drop the log. */
+  /**
+   * The maximum amount of log between snapshots. A witness's snapshots are cheap, and let JRaft drop the log.
+   */
   private static final long MOST_BETWEEN_SNAPSHOTS = 64 << 20;
 
-  /** A store that is being opened says nothing of what it has. */
+  /**
+   * How long a gap must last before it is reported, because a store that is being opened does not report its data.
+   */
   private static final Duration MOMENT = Duration.ofSeconds(10);
 
   private final GroupSettings settings;
@@ -40,7 +42,9 @@ final class WitnessMember implements OpenMember {
   private volatile boolean snapshotting;
   private long snapshotNanos;
 
-  /** When the witness and any one of the stores had everything together. */
+  /**
+   * The last time at which the witness together with any one store had all data.
+   */
   private long wholeNanos;
 
   private WitnessMember(
@@ -60,7 +64,9 @@ final class WitnessMember implements OpenMember {
     this.wholeNanos = clock.nanos();
   }
 
-  /** Opens it with the log that it has; blocks. */
+  /**
+   * Opens the witness with its existing log. Blocks.
+   */
   static WitnessMember open(
       GroupSettings settings,
       Configuration founders,
@@ -116,27 +122,31 @@ final class WitnessMember implements OpenMember {
     dropLogIfDue(leastEnd);
   }
 
-  /** To the store that has most of the log; it gets the rest first. Asked again if that fails. */
+  /**
+   * Transfers the leadership to the store with the longest log, which first receives the remaining entries. Retried on failure.
+   */
   private void handOver() {
     Status status = node.transferLeadershipTo(PeerId.ANY_PEER);
     if (status.isOk()) {
-      log.info("{} was left to this witness, which hands it over", settings.group());
+      log.info("this witness was elected leader of {} and transfers the leadership", settings.group());
     } else {
       log.debug("{} cannot be handed over yet: {}", settings.group(), status);
     }
   }
 
-  /** A store that was long away may lack log that only the other store has, not this witness. */
+  /**
+   * Detects a gap: a store that was absent for a long time may lack log that only the other store has, and this witness does not.
+   */
   private void compareWithStores(long leastEnd) {
     long first = machine.kept().last().first();
     if (leastEnd == GroupSettings.Witnessing.NEVER_HEARD) {
-      return; // it is as it was
+      return; // keep the previous state
     }
     if (leastEnd >= first) {
       wholeNanos = clock.nanos();
       if (machine.hasGap()) {
         machine.setGap(false);
-        log.info("{}: every store has what this witness has not", settings.group());
+        log.info("{}: every store has the log that this witness no longer has", settings.group());
       }
     } else if (!machine.hasGap() && clock.nanos() - wholeNanos > MOMENT.toNanos()) {
       machine.setGap(true);
@@ -149,7 +159,9 @@ final class WitnessMember implements OpenMember {
     }
   }
 
-  /** What every store has; beyond the limit also what one of them lacks. */
+  /**
+   * Drops the log that every store has. Beyond the size limit, also drops log that a store lacks.
+   */
   private void dropLogIfDue(long leastEnd) {
     WitnessMachine.KeptLog kept = machine.kept();
     long news = kept.last().end() - kept.droppable();
@@ -169,7 +181,7 @@ final class WitnessMember implements OpenMember {
     node.snapshot(status -> {
       snapshotting = false;
       if (!status.isOk()) {
-        log.info("{} drops no log: {}", settings.group(), status.getErrorMsg());
+        log.info("{} could not drop its old log: {}", settings.group(), status.getErrorMsg());
       }
     });
   }

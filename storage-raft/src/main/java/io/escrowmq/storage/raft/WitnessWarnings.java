@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What operators have to know of the witness, by what the members said last. */
+/**
+ * The warnings for operators about the witness, based on the members' last reports.
+ */
 record WitnessWarnings(MemberList list, List<MemberState> states) {
 
   List<Warning> all() {
@@ -29,7 +31,7 @@ record WitnessWarnings(MemberList list, List<MemberState> states) {
                     + shards
                     + ": another one lacks log that witness "
                     + witness.member()
-                    + " has not",
+                    + " does not have",
                 "Start the member that is away. Stop no other server until it is up to date."));
   }
 

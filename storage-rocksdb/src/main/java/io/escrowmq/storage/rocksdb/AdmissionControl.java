@@ -6,7 +6,9 @@ import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Whether writes are accepted now, and if not, why. Thread-safe. */
+/**
+ * Decides whether writes are currently accepted, and gives the reason if they are not. Thread-safe.
+ */
 final class AdmissionControl {
 
   private final DiskPressure pressure;
@@ -18,10 +20,8 @@ final class AdmissionControl {
   }
 
   /**
-   * Returns if a write may be tried. A full disk refuses messages only: decisions and consumers'
-   * progress are small.
-   *
-   * @throws StorageException if not
+   * Returns normally if the write may be attempted. A nearly full disk rejects only messages, because decisions and consumer offsets are small.
+   * @throws StorageException if the write is rejected
    */
   void check(WriteBatch batch) {
     checkOpen();
@@ -38,12 +38,16 @@ final class AdmissionControl {
     }
   }
 
-  /** Why nothing is written any more, if so. */
+  /**
+   * Returns the failure that prevents further writes, if any.
+   */
   Optional<StorageException> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /** A write failed: nothing is written any more until the store is opened again. */
+  /**
+   * Records a write failure, after which nothing is written until the store is reopened.
+   */
   void fail(StorageException reason) {
     if (failure == null) {
       failure = reason;

@@ -13,8 +13,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Messages of a stretch of time, with their index: a column family that is dropped whole. The
- * figures are the committer's to change; the handle lives until the last reader has left.
+ * The messages of a time range and their index, in a column family that is dropped as a whole. Only the committer changes the statistics. The handle stays open until the last reader has released it.
  */
 final class Bucket {
 
@@ -28,12 +27,11 @@ final class Bucket {
   private volatile Figures figures;
 
   /**
-   * What is in a bucket.
-   *
-   * @param firstMs store time of the first message
-   * @param lastMs store time of the last one
-   * @param messages number of messages ever put in
-   * @param bytes their size
+   * The statistics of a bucket.
+   * @param firstMs the store time of the first message
+   * @param lastMs the store time of the last message
+   * @param messages the number of messages ever added
+   * @param bytes their total size
    */
   record Figures(long firstMs, long lastMs, long messages, long bytes) {
 
@@ -68,12 +66,16 @@ final class Bucket {
     return NAME_PREFIX + ordinal;
   }
 
-  /** The ordinal in a column family's name, or -1 if it is not a bucket's. */
+  /**
+   * Returns the ordinal in a column family's name, or -1 if the family is not a bucket.
+   */
   static long ordinalOf(String name) {
     return name.startsWith(NAME_PREFIX) ? Long.parseLong(name.substring(NAME_PREFIX.length())) : -1;
   }
 
-  /** Names of the buckets' column families in a database; none if there is no database. */
+  /**
+   * Returns the names of the buckets' column families; empty if there is no database.
+   */
   static List<String> namesIn(Path directory) throws RocksDBException {
     if (!Files.exists(directory.resolve("CURRENT"))) {
       return List.of();
@@ -94,7 +96,9 @@ final class Bucket {
     return handle;
   }
 
-  /** What the bucket's family is called in a batch. */
+  /**
+   * Returns the id of the bucket's family in a write batch.
+   */
   int number() {
     return number;
   }
@@ -107,7 +111,9 @@ final class Bucket {
     figures = now;
   }
 
-  /** Keeps the handle open; false if it is closed already. */
+  /**
+   * Acquires a reference that keeps the handle open. Returns false if the handle is already closed.
+   */
   boolean acquire() {
     int now = users.get();
     while (now > 0) {
@@ -119,7 +125,9 @@ final class Bucket {
     return false;
   }
 
-  /** Undoes one {@link #acquire()}, or the creation. */
+  /**
+   * Releases a reference from {@link #acquire()}, or the initial one.
+   */
   void release() {
     if (users.decrementAndGet() == 0) {
       handle.close();

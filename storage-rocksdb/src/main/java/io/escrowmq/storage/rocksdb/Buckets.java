@@ -8,7 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/** Which bucket takes new messages. The committer's alone. */
+/**
+ * Selects the bucket for new messages, and rolls to a new one when it is full or old. Confined to the committer.
+ */
 final class Buckets {
 
   private final Database database;
@@ -18,7 +20,9 @@ final class Buckets {
   private final List<Bucket> finished = new ArrayList<>();
   private @Nullable Bucket active;
 
-  /** What the active bucket got since its figures were brought up to date. */
+  /**
+   * The messages added to the active bucket since its statistics were updated.
+   */
   private long newMessages;
 
   private long newBytes;
@@ -32,7 +36,9 @@ final class Buckets {
     this.active = existing.isEmpty() ? null : existing.getLast();
   }
 
-  /** The bucket for a message stored now; begins a new one if the last is full or old. */
+  /**
+   * Returns the bucket for a message with this store time, starting a new one if the last is full or old.
+   */
   Bucket current(long storeTimeMs) throws RocksDBException {
     Bucket bucket = active;
     if (bucket != null && !isFinished(bucket.figures(), storeTimeMs)) {
@@ -48,19 +54,25 @@ final class Buckets {
     return created;
   }
 
-  /** A message was put into the current bucket. */
+  /**
+   * Counts a message that was added to the current bucket.
+   */
   void count(long storeTimeMs, int messageBytes) {
     newMessages++;
     newBytes += messageBytes;
     newestMs = storeTimeMs;
   }
 
-  /** True if new messages go into this bucket. */
+  /**
+   * Returns whether new messages go into this bucket.
+   */
   boolean isActive(Bucket bucket) {
     return bucket == active;
   }
 
-  /** Forgets a bucket that is about to be dropped. */
+  /**
+   * Stops using a bucket that is about to be dropped.
+   */
   void retire(Bucket bucket) {
     if (bucket == active) {
       active = null;
@@ -81,7 +93,9 @@ final class Buckets {
     changed.clear();
   }
 
-  /** After a group: what is finished goes to files. */
+  /**
+   * Starts flushing the finished buckets. Called after each group.
+   */
   void flushFinished() throws RocksDBException {
     for (Bucket bucket : finished) {
       database.startFlush(bucket);

@@ -19,9 +19,7 @@ import java.util.Optional;
 import org.rocksdb.RocksDBException;
 
 /**
- * What batches mean. Each is decided against the database and the batches before it in the same
- * group; what they change is collected until {@link #commit} hands the group over as one. The
- * committer's alone.
+ * Decides each batch against the database and the earlier batches of the same group, and collects the changes until {@link #commit} writes the group atomically. Confined to the committer.
  */
 final class Changes implements Preconditions.Known {
 
@@ -67,11 +65,9 @@ final class Changes implements Preconditions.Known {
   }
 
   /**
-   * Decides a batch: preconditions first, all against the store as it was; then the changes, in
-   * order.
-   *
+   * Decides a batch: first all preconditions, against the state before the batch, and then the changes in order.
    * @throws StorageException.Fenced if a lease was lost
-   * @throws StorageException.TooLarge if it releases too much at once
+   * @throws StorageException.TooLarge if the batch releases too many bytes at once
    */
   WriteReceipt decide(Submission batch) throws RocksDBException {
     List<Mutation> mutations = batch.mutations();
@@ -98,7 +94,9 @@ final class Changes implements Preconditions.Known {
     return out.sizeBytes();
   }
 
-  /** Writes what was collected as one; returns the queues that grew. */
+  /**
+   * Writes the collected changes atomically, and returns the queues that have new messages.
+   */
   Map<QueueId, Long> commit(boolean sync) throws RocksDBException {
     queues.stage();
     holds.stage();
@@ -120,7 +118,7 @@ final class Changes implements Preconditions.Known {
     }
     if (released > mostReleasedBytes) {
       throw new StorageException.TooLarge(
-          "what the batch releases together", released, mostReleasedBytes);
+          "the total size that the batch releases", released, mostReleasedBytes);
     }
   }
 

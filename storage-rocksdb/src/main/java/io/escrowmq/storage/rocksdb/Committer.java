@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that decides and writes. Whatever waits when a write ends is the next group: no
- * timers. It also runs small tasks for maintenance, between groups.
+ * The single thread that decides and writes batches. The batches that are waiting when a write ends form the next group, so no timer is needed. Between groups, the thread also runs short maintenance tasks.
  */
 final class Committer implements AutoCloseable {
 
@@ -51,7 +50,9 @@ final class Committer implements AutoCloseable {
     }
   }
 
-  /** A batch and what was decided about it; no receipt if it was refused. */
+  /**
+   * A batch and its result; the receipt is null if the batch was refused.
+   */
   private record Decided(
       Submission batch, @Nullable WriteReceipt receipt, @Nullable StorageException refusal) {
     void answer() {
@@ -98,7 +99,9 @@ final class Committer implements AutoCloseable {
     }
   }
 
-  /** Runs something between two groups and waits for it. */
+  /**
+   * Runs an action between two groups and waits for its result.
+   */
   <T> T call(Action<T> action) {
     CompletableFuture<T> done = new CompletableFuture<>();
     tasks.add(new Task<>(action, done));
@@ -114,12 +117,16 @@ final class Committer implements AutoCloseable {
     }
   }
 
-  /** Writes what a task has changed. Only inside {@link #call}. */
+  /**
+   * Writes the changes of a task. Only inside {@link #call}.
+   */
   void commitTask(boolean sync) throws RocksDBException {
     var _ = changes.commit(sync);
   }
 
-  /** Answers everything accepted, and stops. */
+  /**
+   * Completes all accepted batches, and stops.
+   */
   @Override
   public void close() {
     stopping = true;
@@ -210,7 +217,9 @@ final class Committer implements AutoCloseable {
     return true;
   }
 
-  /** Nothing may be decided any more: what is in memory is ahead of the database. */
+  /**
+   * Makes the store read-only, because the in-memory state is ahead of the database.
+   */
   private StorageException fail(Throwable e) {
     StorageException failure =
         e instanceof StorageException.Corrupt corrupt ? corrupt : Failures.writing(e);

@@ -6,8 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds come and go at the front of their indexes, where every scan begins: what was deleted there
- * would slow all of them down until the library compacts by itself, which it does by size only.
+ * Compacts the hold indexes after many deletions. Holds are deleted at the front of their indexes, where every scan starts, so tombstones would slow all scans down; RocksDB itself triggers compaction only by size.
  */
 record Compaction(Database database, Holds holds) {
 
@@ -15,7 +14,9 @@ record Compaction(Database database, Holds holds) {
   private static final long MOST_DELETIONS = 50_000;
   private static final List<Family> ORDERED = List.of(Family.DUE, Family.KINDS, Family.DECIDED_AT);
 
-  /** Compacts the ordered families of holds if enough was deleted there. */
+  /**
+   * Compacts the ordered hold families if they have accumulated enough deletions.
+   */
   void runIfDue() {
     if (holds.deletions() < MOST_DELETIONS) {
       return;
@@ -26,7 +27,7 @@ record Compaction(Database database, Holds holds) {
         database.compact(family);
       }
     } catch (RocksDBException e) {
-      LOG.warn("compacting the indexes of holds failed, it will be tried again", e);
+      LOG.warn("compacting the indexes of holds failed and will be retried", e);
     }
   }
 }

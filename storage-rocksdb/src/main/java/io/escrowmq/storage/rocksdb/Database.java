@@ -30,8 +30,7 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
 
 /**
- * The one owner of the embedded database and of every native object. Reads are thread-safe and
- * refuse to touch a closed database; one thread writes, creates and drops buckets.
+ * The sole owner of the embedded database and of all native objects. Reads are thread-safe and fail if the database is closed; one thread writes, and creates and drops buckets.
  */
 final class Database implements GroupSink, AutoCloseable {
 
@@ -44,7 +43,9 @@ final class Database implements GroupSink, AutoCloseable {
   private final OpenFamilies<Family> families;
   private final ConcurrentSkipListMap<Long, Bucket> buckets = new ConcurrentSkipListMap<>();
 
-  /** Held while a bucket comes or goes, and while all are looked at. */
+  /**
+   * Held while a bucket is created or dropped, and during operations on all buckets.
+   */
   private final ReentrantLock shape = new ReentrantLock();
 
   private Database(Natives natives, Path directory) throws RocksDBException {
@@ -92,27 +93,37 @@ final class Database implements GroupSink, AutoCloseable {
     return new StoredTables<>(families, Family.ROWS);
   }
 
-  /** The value, or null if there is none. */
+  /**
+   * Returns the value, or null if there is none.
+   */
   byte @Nullable [] get(Family family, byte[] key) {
     return families.get(family, key);
   }
 
-  /** The value in the bucket, or null if there is none or the bucket is gone. */
+  /**
+   * Returns the value in the bucket, or null if there is none or the bucket was dropped.
+   */
   byte @Nullable [] get(Bucket bucket, byte[] key) {
     return inBucket(bucket, () -> families.get(bucket.handle(), natives.reading(), key));
   }
 
-  /** Visits rows in key order from the first key that is not less. */
+  /**
+   * Visits rows in key order, starting at the given key.
+   */
   void scan(Family family, byte[] from, RowVisitor visitor) {
     families.scan(family, from, visitor);
   }
 
-  /** Visits rows of the bucket; none if it is gone. */
+  /**
+   * Visits rows of the bucket; none if the bucket was dropped.
+   */
   void scan(Bucket bucket, byte[] from, RowVisitor visitor) {
     scan(bucket, natives.reading(), from, visitor);
   }
 
-  /** Visits all rows of the bucket, comparing checksums and leaving the cache alone. */
+  /**
+   * Visits rows of the bucket, verifying checksums and without filling the cache.
+   */
   void scanUncached(Bucket bucket, byte[] from, RowVisitor visitor) {
     scan(bucket, natives.passing(), from, visitor);
   }
@@ -127,7 +138,9 @@ final class Database implements GroupSink, AutoCloseable {
             });
   }
 
-  /** The last key of the family that is less than or equal, with its value, or null. */
+  /**
+   * Returns the entry with the greatest key that is less than or equal to the given key, or null.
+   */
   Map.@Nullable Entry<byte[], byte[]> floor(Family family, byte[] key) {
     try (Visit _ = families.enter();
         RocksIterator rows = rocks.newIterator(families.handle(family), natives.reading())) {
@@ -139,7 +152,9 @@ final class Database implements GroupSink, AutoCloseable {
     }
   }
 
-  /** Several reads of one moment. */
+  /**
+   * Runs several reads against one snapshot.
+   */
   <T> T atOneMoment(Function<Moment, T> reads) {
     try (Visit _ = families.enter()) {
       Snapshot snapshot = rocks.getSnapshot();
@@ -152,7 +167,9 @@ final class Database implements GroupSink, AutoCloseable {
     }
   }
 
-  /** What the database was when the moment began. Valid inside {@link #atOneMoment} only. */
+  /**
+   * A snapshot of the database. Valid only inside {@link #atOneMoment}.
+   */
   final class Moment {
     private final ReadOptions options;
 
@@ -177,43 +194,57 @@ final class Database implements GroupSink, AutoCloseable {
     }
   }
 
-  /** Number of flushes and merges that failed since the database was opened. */
+  /**
+   * Returns the number of flushes and compactions that have failed since the database was opened.
+   */
   long backgroundErrors() throws RocksDBException {
     try (Visit _ = families.enter()) {
       return rocks.getLongProperty("rocksdb.background-errors");
     }
   }
 
-  /** Puts on the device whatever was written without a sync. */
+  /**
+   * Syncs all data that was written without a sync.
+   */
   void syncWritten() throws RocksDBException {
     try (Visit _ = families.enter()) {
       rocks.flushWal(true);
     }
   }
 
-  /** Number of the last change. */
+  /**
+   * Returns the sequence number of the last change.
+   */
   long sequence() {
     try (Visit _ = families.enter()) {
       return rocks.getLatestSequenceNumber();
     }
   }
 
-  /** Returns unless the database was closed. */
+  /**
+   * Throws if the database is closed.
+   */
   void checkOpen() {
     families.enter().close();
   }
 
-  /** The bucket, or null if it does not exist (any more). */
+  /**
+   * Returns the bucket, or null if it does not exist.
+   */
   @Nullable Bucket bucket(long ordinal) {
     return buckets.get(ordinal);
   }
 
-  /** All buckets, oldest first. */
+  /**
+   * Returns all buckets, oldest first.
+   */
   List<Bucket> buckets() {
     return List.copyOf(buckets.values());
   }
 
-  /** What a family is called in a batch. */
+  /**
+   * Returns the id of a family in a write batch.
+   */
   int number(Family family) {
     return families.number(family);
   }
@@ -229,7 +260,9 @@ final class Database implements GroupSink, AutoCloseable {
     });
   }
 
-  /** Drops a bucket with everything in it; readers under way may finish. */
+  /**
+   * Drops a bucket with all its contents; reads in progress may finish.
+   */
   void dropBucket(Bucket bucket) throws RocksDBException {
     var _ =
         whole(_ -> {
@@ -241,13 +274,17 @@ final class Database implements GroupSink, AutoCloseable {
         });
   }
 
-  /** Looks at the database as a whole. */
+  /**
+   * An operation on the database as a whole.
+   */
   @FunctionalInterface
   interface Whole<T> {
     T of(RocksDB database) throws RocksDBException;
   }
 
-  /** Works on the database as a whole; no bucket comes or goes meanwhile. */
+  /**
+   * Runs an operation on the whole database while no bucket can be created or dropped.
+   */
   <T> T whole(Whole<T> work) throws RocksDBException {
     try (Visit _ = families.enter()) {
       shape.lock();
@@ -259,7 +296,9 @@ final class Database implements GroupSink, AutoCloseable {
     }
   }
 
-  /** Begins to write a bucket's memory table to a file, so that it does not hold up the log. */
+  /**
+   * Starts flushing a bucket's memtable, so that it does not prevent the truncation of the write-ahead log.
+   */
   void startFlush(Bucket bucket) throws RocksDBException {
     try (Visit _ = families.enter();
         FlushOptions options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
@@ -273,7 +312,9 @@ final class Database implements GroupSink, AutoCloseable {
     }
   }
 
-  /** Rewrites a family without what was deleted, so that scans need not step over it. */
+  /**
+   * Compacts a family, so that scans need not skip its tombstones.
+   */
   void compact(Family family) throws RocksDBException {
     try (Visit _ = families.enter()) {
       rocks.compactRange(families.handle(family));
@@ -303,7 +344,7 @@ final class Database implements GroupSink, AutoCloseable {
       figures.put("buckets", (long) buckets.size());
       return figures;
     } catch (RocksDBException e) {
-      throw Failures.reading("reading the library's figures", e);
+      throw Failures.reading("reading the statistics of RocksDB", e);
     }
   }
 
@@ -315,7 +356,9 @@ final class Database implements GroupSink, AutoCloseable {
     return natives.isClosed() && !rocks.isOwningHandle();
   }
 
-  /** Writes memory to files and closes everything. Waits for reads under way. Idempotent. */
+  /**
+   * Flushes the memtables and closes the database. Waits for reads in progress. Idempotent.
+   */
   @Override
   public void close() {
     families.close(
@@ -348,7 +391,9 @@ final class Database implements GroupSink, AutoCloseable {
     }
   }
 
-  /** A bucket without a row was never used, or its end was decided: it goes. */
+  /**
+   * Registers the existing buckets. A bucket without a row was never used or was already being dropped, and is dropped.
+   */
   private void adoptBuckets(Iterator<ColumnFamilyHandle> handles) throws RocksDBException {
     while (handles.hasNext()) {
       ColumnFamilyHandle handle = handles.next();

@@ -7,18 +7,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** How full the file system is, and what that forbids. Thread-safe. */
+/**
+ * Tracks how full the file system is, and which writes that level forbids. Thread-safe.
+ */
 final class DiskPressure {
 
   private static final int RESERVE_SHARE = 10;
 
   /**
-   * From when on something happens.
-   *
-   * @param expirePercent part of the file system in use from which old messages expire early
-   * @param readOnlyPercent part in use from which writes are refused
-   * @param reserveBytes writes are refused while less is free (or less than a tenth of a small file
-   *     system): flushes and compactions need room
+   * The thresholds.
+   * @param expirePercent the disk use from which old messages expire early
+   * @param readOnlyPercent the disk use from which writes are rejected
+   * @param reserveBytes writes are rejected while less than this is free (or less than a tenth of a small file system), because flushes and compactions need space
    */
   record Limits(int expirePercent, int readOnlyPercent, long reserveBytes) {}
 
@@ -42,12 +42,16 @@ final class DiskPressure {
     return use;
   }
 
-  /** True if old messages should expire early. */
+  /**
+   * Returns whether old messages should expire early.
+   */
   boolean isHigh() {
     return use.percent() >= limits.expirePercent() || refusal().isPresent();
   }
 
-  /** Why writes are refused right now, if they are. */
+  /**
+   * Returns the reason why messages are currently rejected, if they are.
+   */
   Optional<StorageException> refusal() {
     DiskUse last = use;
     if (last.percent() >= limits.readOnlyPercent()) {
@@ -63,8 +67,7 @@ final class DiskPressure {
   }
 
   /**
-   * Why not even small batches are taken: what is left is for flushes and compactions, because
-   * running out of space in one of them is the end of the store until it is opened again.
+   * Returns the reason why even small batches are rejected, if they are. The remaining space is reserved for flushes and compactions, because running out of space in one of them fails the store until it is reopened.
    */
   Optional<StorageException> exhaustion() {
     DiskUse last = use;

@@ -10,10 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * A lower bound of what is on the device, beside the database: the sequence number of the last
- * synced group and its checksum, 16 bytes. RocksDB stops replaying its log at the first damage and
- * cannot tell a torn tail from lost data; with this number the engine can. It is written after the
- * sync and never synced itself, so that whatever is read back was true. One thread.
+ * A file beside the database with a lower bound of the durable data: the sequence number of the last synced group and its checksum, 16 bytes. RocksDB stops replaying its log at the first damage and cannot distinguish a torn tail from lost data; with this number the engine can. The file is written after the sync and is never synced itself, so any value read back was true. Confined to one thread.
  */
 final class DurableMark implements AutoCloseable {
 
@@ -28,7 +25,9 @@ final class DurableMark implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Opens the file, or creates it in its whole size: the first mark may come on a full disk. */
+  /**
+   * Opens the file, or creates it at its full size, because the first mark may be written on a full disk.
+   */
   static DurableMark open(Path file) throws IOException {
     FileChannel channel =
         FileChannel.open(
@@ -44,7 +43,9 @@ final class DurableMark implements AutoCloseable {
     return new DurableMark(file, channel);
   }
 
-  /** The number last written, or 0 if none can be read. */
+  /**
+   * Returns the last number written, or 0 if none can be read.
+   */
   long read() throws IOException {
     buffer.clear();
     if (channel.read(buffer, 0) != BYTES) {
@@ -54,7 +55,9 @@ final class DurableMark implements AutoCloseable {
     return buffer.getLong(Long.BYTES) == checksum(sequence) ? sequence : 0;
   }
 
-  /** Throws {@code Corrupt} if something that the mark has was not recovered. */
+  /**
+   * Throws {@code Corrupt} if the database was not recovered up to the marked sequence number.
+   */
   void check(long recoveredSequence) throws IOException {
     long marked = read();
     if (recoveredSequence < marked) {
@@ -65,7 +68,9 @@ final class DurableMark implements AutoCloseable {
     }
   }
 
-  /** Everything up to the number is on the device. */
+  /**
+   * Records that all changes up to the sequence number are durable.
+   */
   void advance(long sequence) {
     buffer.clear();
     buffer.putLong(sequence).putLong(checksum(sequence)).flip();

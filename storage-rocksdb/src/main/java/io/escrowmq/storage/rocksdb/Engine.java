@@ -18,7 +18,9 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts of an open store, put together and taken apart in the right order. */
+/**
+ * Assembles the components of an open store, and closes them in the right order.
+ */
 final class Engine implements AutoCloseable {
 
   static final Logger LOG = LoggerFactory.getLogger(Engine.class);
@@ -80,7 +82,9 @@ final class Engine implements AutoCloseable {
     chores.repeat("the retention", options.retentionIntervalMs(), maintenance::retainQuietly);
   }
 
-  /** What everything else works with, and what must be closed if opening fails later. */
+  /**
+   * The resources that all other components use, and that must be closed if a later step of opening fails.
+   */
   private record Opened(
       DirectoryLock lock,
       Database database,
@@ -169,7 +173,9 @@ final class Engine implements AutoCloseable {
     return parts;
   }
 
-  /** Finishes what was accepted, then lets go of everything. Idempotent. */
+  /**
+   * Finishes the accepted batches, then releases all resources. Idempotent.
+   */
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {

@@ -6,12 +6,16 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** What the library's errors mean for the SPI. Stateless. */
+/**
+ * Maps RocksDB errors to the exceptions of the SPI. Stateless.
+ */
 final class Failures {
 
   private Failures() {}
 
-  /** A read or a care-taking call failed. */
+  /**
+   * Converts the failure of a read or of a maintenance call.
+   */
   static StorageException reading(String doing, RocksDBException e) {
     if (is(e, Status.Code.Corruption)) {
       return new StorageException.Corrupt(doing + " failed: " + e.getMessage(), e);
@@ -20,7 +24,9 @@ final class Failures {
         doing + " failed: " + e.getMessage(), "Check the device that holds the data directory.", e);
   }
 
-  /** A write or a sync failed: the store is read-only from now on. */
+  /**
+   * Converts the failure of a write or sync, which makes the store read-only.
+   */
   static StorageException writing(Throwable e) {
     String full = e instanceof RocksDBException failure && isNoSpace(failure) ? NO_SPACE : "";
     return StorageException.fatal(

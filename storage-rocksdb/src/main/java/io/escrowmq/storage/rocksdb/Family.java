@@ -3,16 +3,22 @@ package io.escrowmq.storage.rocksdb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The column families that every store has; buckets come on top. Names are stored: never change.
+ * The column families that every store has, in addition to its buckets. The names are persisted and must never change.
  */
 enum Family {
   /** Counters of the whole store, one row per bucket, one row per hold count. */
   STORE("default", false),
-  /** Queue name to its head. */
+  /**
+   * Queue heads by queue name.
+   */
   QUEUES("queues", true),
-  /** Where in which bucket a queue goes on. */
+  /**
+   * The bucket of each offset range of a queue.
+   */
   SPANS("spans", false),
-  /** What the upper half of a position stands for. */
+  /**
+   * The queue and the first offset that the upper half of a position refers to.
+   */
   RUNS("runs", true),
   /** Live holds by id, without their bodies. */
   HOLDS("holds", true),
@@ -22,7 +28,9 @@ enum Family {
   DUE("due", false),
   /** Messages of live holds by id. */
   BODIES("bodies", true),
-  /** What was decided by id. */
+  /**
+   * Decisions by hold id.
+   */
   DECIDED("decided", true),
   /** Decided ids by time; no values. */
   DECIDED_AT("decided-at", false),
@@ -41,7 +49,9 @@ enum Family {
     return storedName.getBytes(UTF_8);
   }
 
-  /** True if most look-ups are for one key. */
+  /**
+   * Returns whether most reads are point lookups.
+   */
   boolean pointReads() {
     return pointReads;
   }

@@ -2,10 +2,14 @@ package io.escrowmq.storage.rocksdb;
 
 import org.rocksdb.RocksDBException;
 
-/** Where a group of batches goes. One thread. */
+/**
+ * Receives each group of batches. Confined to one thread.
+ */
 @FunctionalInterface
 interface GroupSink {
 
-  /** Applies a group, a write batch in the library's format, atomically and synced if asked. */
+  /**
+   * Applies a group, serialized as a RocksDB write batch, atomically, and syncs it if requested.
+   */
   void write(byte[] serialized, boolean sync) throws RocksDBException;
 }

@@ -9,7 +9,9 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.QueueId;
 import java.nio.ByteBuffer;
 
-/** A live hold without its message, which has this size. */
+/**
+ * A live hold without its message, but with the message's size.
+ */
 record HoldRow(HoldEntry entry, int bodyBytes) {
 
   byte[] encode() {

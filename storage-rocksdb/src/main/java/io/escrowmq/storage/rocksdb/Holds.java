@@ -23,10 +23,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/** Live and decided holds, as the batches of a group change them. The committer's alone. */
+/**
+ * Applies the changes of a group's batches to the live and decided holds. Confined to the committer.
+ */
 final class Holds {
 
-  /** As decisions are stored. */
+  /**
+   * The stored code of a discard decision.
+   */
   private static final int DISCARDED = 2;
 
   private final Database database;
@@ -34,7 +38,9 @@ final class Holds {
   private final StoreClock clock;
   private final BatchBuffer out;
 
-  /** What is known of the ids that this group touched. */
+  /**
+   * The state of the ids that this group has accessed.
+   */
   private final Map<HoldId, Known> known = new HashMap<>();
 
   private final Map<HoldGroup, Long> counts;
@@ -44,7 +50,9 @@ final class Holds {
   private final AtomicLong deletions = new AtomicLong();
 
   private sealed interface Known {
-    /** Held; the message is here if it came with this group, else in the database. */
+    /**
+     * A live hold. The message is set if it arrived with this group; otherwise it is in the database.
+     */
     record Live(HoldRow row, @Nullable Message message) implements Known {}
 
     record Decided(Decision decision) implements Known {}
@@ -60,7 +68,9 @@ final class Holds {
     this.counts = new HashMap<>(counts(database));
   }
 
-  /** The stored numbers of live holds, as of one moment. */
+  /**
+   * Returns the stored counts of live holds, from one consistent scan.
+   */
   static Map<HoldGroup, Long> counts(Database database) {
     Map<HoldGroup, Long> counts = new HashMap<>();
     byte[] prefix = Keys.counts();
@@ -78,13 +88,17 @@ final class Holds {
     return counts;
   }
 
-  /** As an outcome: {@code ifHeld} if the id is held now, else what it is instead. */
+  /**
+   * Returns {@code ifHeld} if the id is held, and otherwise the outcome for its actual status.
+   */
   Outcome stateOf(HoldId id, Outcome ifHeld) {
     HoldStatus status = status(id);
     return status.state() == HoldStatus.State.HELD ? ifHeld : Outcome.of(status);
   }
 
-  /** What is known of the id; a forgotten decision is not. */
+  /**
+   * Returns the status of the id; an expired decision counts as unknown.
+   */
   HoldStatus status(HoldId id) {
     return switch (find(id)) {
       case Known.Live ignored -> HoldStatus.HELD;
@@ -94,7 +108,9 @@ final class Holds {
     };
   }
 
-  /** Size of the message that a release of the id would make visible. */
+  /**
+   * Returns the size of the message that a release of the id would make visible.
+   */
   long bodyBytes(HoldId id) {
     return find(id) instanceof Known.Live live ? live.row().bodyBytes() : 0;
   }
@@ -156,10 +172,9 @@ final class Holds {
   }
 
   /**
-   * Forgets up to {@code limit} decisions made before the time.
-   *
-   * @param from where the step before ended, or empty: what it deleted would be in the way
-   * @return where the next step begins, if there may be more
+   * Deletes up to {@code limit} decisions made before the time.
+   * @param from where the previous step ended, or empty; this avoids scanning over the rows that step deleted
+   * @return where the next step starts, if more decisions may remain
    */
   Optional<Bytes> forget(long beforeMs, int limit, Bytes from) {
     int[] left = {limit};
@@ -197,12 +212,16 @@ final class Holds {
     known.clear();
   }
 
-  /** Deleted rows that scans have to step over until a compaction. Thread-safe. */
+  /**
+   * Returns the number of tombstones that scans must skip until a compaction. Thread-safe.
+   */
   long deletions() {
     return deletions.get();
   }
 
-  /** A compaction begins: counts anew. Thread-safe. */
+  /**
+   * Resets the count when a compaction starts. Thread-safe.
+   */
   void takeDeletions() {
     deletions.set(0);
   }
@@ -220,7 +239,9 @@ final class Holds {
     known.put(id, new Known.Decided(decision));
   }
 
-  /** Makes room for a new life of an id whose decision is past its time. */
+  /**
+   * Deletes the expired decision of an id that is being reused.
+   */
   private void forgetOld(HoldId id) {
     if (find(id) instanceof Known.Decided forgotten) {
       forget(id, forgotten.decision().decidedAtMs());
@@ -233,7 +254,9 @@ final class Holds {
     out.delete(database.number(Family.DECIDED_AT), RowKeys.decidedAt(decidedAtMs, id));
   }
 
-  /** Writes the row and what finds it. */
+  /**
+   * Writes the row and its index entries.
+   */
   private void put(HoldRow row, @Nullable Message message) {
     HoldEntry entry = row.entry();
     HoldId id = entry.id();
@@ -246,7 +269,9 @@ final class Holds {
     count(entry, 1);
   }
 
-  /** Removes what finds the row, but not the row. */
+  /**
+   * Removes the index entries of the row, but not the row itself.
+   */
   private void remove(HoldEntry entry) {
     HoldId id = entry.id();
     deletions.incrementAndGet();

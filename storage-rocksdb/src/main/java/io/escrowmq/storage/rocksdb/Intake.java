@@ -14,10 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The caller's half of a write: check, copy, queue. Never blocks. Thread-safe. */
+/**
+ * The part of a write that runs on the caller's thread: checks, copies and queues the batch. Never blocks. Thread-safe.
+ */
 final class Intake {
 
-  /** Batches wait in memory; this is how much they may take. */
+  /**
+   * The maximum memory for queued batches.
+   */
   private static final long MOST_PENDING_BYTES = 128L << 20;
 
   private static final long BATCH_OVERHEAD = 512;
@@ -46,7 +50,9 @@ final class Intake {
     return receipt;
   }
 
-  /** Sends a batch on its way. If it throws, nothing happened. */
+  /**
+   * Submits a batch. If this method throws, the batch has no effect.
+   */
   void submit(WriteBatch batch, CompletableFuture<WriteReceipt> receipt) {
     long bytes = BatchLimits.check(batch) + BATCH_OVERHEAD;
     admission.check(batch);
@@ -56,7 +62,9 @@ final class Intake {
     committer.submit(copy(batch, bytes, level != Durability.WRITTEN, receipt));
   }
 
-  /** Bytes of the batches that wait for the committer. */
+  /**
+   * Returns the size of the batches that wait for the committer.
+   */
   long pendingBytes() {
     return pendingBytes.get();
   }
@@ -76,7 +84,7 @@ final class Intake {
     List<long[]> hashes = new ArrayList<>(size);
     boolean needsJudging = false;
     for (Mutation mutation : batch.mutations()) {
-      // Appends are most of what is ever written, and a type test is cheaper than a switch.
+      // Most mutations are appends, and a type test is cheaper than a switch.
       if (mutation instanceof Mutation.Append append) {
         mutations.add(new Mutation.Append(append.queue(), append.message().copy()));
         hashes.add(KeyHashes.of(append.queue().topic(), append.message()));
@@ -92,7 +100,9 @@ final class Intake {
     return new Submission(mutations, hashes, needsJudging, bytes, sync, receipt);
   }
 
-  /** True if the store may refuse a batch because of this mutation. */
+  /**
+   * Returns whether this mutation can cause the store to reject its batch.
+   */
   private static boolean needsJudging(Mutation mutation) {
     return switch (mutation) {
       case Mutation.Require ignored -> true;

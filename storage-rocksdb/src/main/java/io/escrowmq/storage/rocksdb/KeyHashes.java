@@ -8,7 +8,9 @@ import io.escrowmq.spi.storage.MessageProperties;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The 64-bit hashes a message is found by. Hits are verified against the message. Stateless. */
+/**
+ * Computes the 64-bit hashes under which a message is indexed. Hits are verified against the message. Stateless.
+ */
 final class KeyHashes {
 
   private static final long[] NONE = new long[0];
@@ -19,7 +21,9 @@ final class KeyHashes {
 
   private KeyHashes() {}
 
-  /** The hashes of the keys and the unique id of a message to the topic. */
+  /**
+   * Returns the hashes of the keys and the unique id of a message in the topic.
+   */
   static long[] of(String topic, Message message) {
     String properties = message.propertiesText();
     if (properties.isEmpty()) {
@@ -44,7 +48,9 @@ final class KeyHashes {
     return Arrays.copyOf(hashes, count);
   }
 
-  /** The hash of one value (FNV-1a, then mixed). Stored: never change. */
+  /**
+   * Returns the hash of one value (FNV-1a, then mixed). The hash is persisted and must never change.
+   */
   static long of(String topic, Field field, String value) {
     long hash = mix(OFFSET_BASIS, topic.getBytes(UTF_8));
     hash = (hash ^ (field == Field.KEY ? KEY : UNIQUE_ID)) * PRIME;

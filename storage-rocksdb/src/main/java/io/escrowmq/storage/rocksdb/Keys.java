@@ -7,17 +7,16 @@ import io.escrowmq.spi.storage.QueueId;
 import java.nio.ByteBuffer;
 
 /**
- * How keys are made, so that unsigned byte order is the order wanted; see {@code
- * docs/formats/rocksdb.md}. Stateless.
+ * Encodes keys so that unsigned byte order is the desired order; see {@code docs/formats/rocksdb.md}. Stateless.
  */
 final class Keys {
 
-  // First bytes of the rows in Family.STORE: the store's counters, buckets, counts of holds.
+  // Key prefixes in the store family: the store's counters, buckets, and hold counts.
   private static final byte STATE = 's';
   private static final byte BUCKET = 'b';
   private static final byte COUNT = 'c';
 
-  // First bytes of the rows in a bucket: messages, index entries, queues that have messages there.
+  // Key prefixes in a bucket: messages, index entries, and queues that have messages in the bucket.
   static final byte MESSAGE = 'm';
   private static final byte INDEX = 'i';
   private static final byte QUEUE = 'q';
@@ -132,7 +131,9 @@ final class Keys {
         .array();
   }
 
-  /** The part of an index key that all entries of a hash share. */
+  /**
+   * Returns the key prefix that all index entries of a hash share.
+   */
   static byte[] indexPrefix(long hash) {
     return ByteBuffer.allocate(TIME_AT).put(INDEX).putLong(hash).array();
   }

@@ -6,8 +6,7 @@ import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 
 /**
- * Writes groups and notes what is on the device. Written by the committer; {@link #syncWritten} by
- * the housekeeper.
+ * Writes groups and records the durable sequence number. The committer writes; a background task calls {@link #syncWritten}.
  */
 final class MarkingSink implements GroupSink {
 
@@ -36,7 +35,9 @@ final class MarkingSink implements GroupSink {
     }
   }
 
-  /** Puts on the device what was only written, so that a power cut costs little of it. */
+  /**
+   * Syncs the data that was written without a sync, so that a power loss loses little of it.
+   */
   void syncWritten() {
     try {
       if (isSyncDue) {
@@ -49,12 +50,14 @@ final class MarkingSink implements GroupSink {
     }
   }
 
-  /** A store that cannot go on because a flush failed says so before the next sender hears it. */
+  /**
+   * Fails the store as soon as a background flush has failed, before the next write runs into the error.
+   */
   private void checkBackground() throws RocksDBException {
     long errors = database.backgroundErrors();
     if (errors != backgroundErrors) {
       backgroundErrors = errors;
-      // Changes nothing, but is refused where every other write would be.
+      // An empty write changes nothing, but fails whenever any other write would.
       database.write(new BatchBuffer().take(), false);
     }
   }

@@ -20,8 +20,7 @@ import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
 /**
- * The library's configuration: every native object that lives as long as the database. Closed after
- * it, in reverse order.
+ * The configuration of RocksDB: all native objects that live as long as the database. They are closed after the database, in reverse order.
  */
 final class Natives implements AutoCloseable {
 
@@ -33,8 +32,7 @@ final class Natives implements AutoCloseable {
   private static final int BLOOM_BITS_PER_KEY = 10;
 
   /**
-   * Sorted runs of a bucket before some are merged. Messages are written once and dropped whole, so
-   * merging serves readers only: at 4 (the default) it cost more processor time than all the rest.
+   * The number of sorted runs in a bucket that triggers a compaction. Messages are written once and dropped with their bucket, so compaction benefits only readers; at the default of 4 it used more CPU time than all other work.
    */
   private static final int MESSAGE_RUNS = 10;
 
@@ -59,7 +57,8 @@ final class Natives implements AutoCloseable {
     WriteBufferManager buffers =
         own(new WriteBufferManager(options.writeBufferBytes(), cache, false));
     BloomFilter bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY));
-    // Small: it is flushed because it holds up the log long before it could fill any buffer.
+    // This family is small, and is flushed to truncate the write-ahead log long before it could
+    // fill any buffer.
     counters = ErrorRecovery.switchOff(family(options).setTableFormatConfig(table()));
     points = family(options).setTableFormatConfig(table().setFilterPolicy(bloom));
     ranges = family(options).setTableFormatConfig(table());
@@ -115,12 +114,16 @@ final class Natives implements AutoCloseable {
     return reading;
   }
 
-  /** For reads that should not push others out of the cache. */
+  /**
+   * Returns the options for reads that should not evict other data from the cache.
+   */
   ReadOptions passing() {
     return passing;
   }
 
-  /** Bytes in the block cache, memory tables included. */
+  /**
+   * Returns the bytes in the block cache, including memtables.
+   */
   long cacheBytes() {
     return cache.getUsage();
   }

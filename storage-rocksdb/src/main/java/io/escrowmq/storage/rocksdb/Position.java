@@ -1,12 +1,13 @@
 package io.escrowmq.storage.rocksdb;
 
 /**
- * A message's address: the run it belongs to and its place in the run. A run is a stretch of one
- * queue that is short enough for 31 bits; the run's row says which queue and where it begins.
+ * Encodes a message's address as its run and its index in the run. A run is an offset range of one queue whose length fits into 31 bits; the run's row stores the queue and the first offset.
  */
 final class Position {
 
-  /** Most messages of a run. */
+  /**
+   * The maximum number of messages in a run.
+   */
   static final long RUN_LENGTH = 1L << 31;
 
   private static final int BITS = 31;

@@ -4,20 +4,21 @@ import io.escrowmq.spi.storage.QueueBounds;
 import java.nio.ByteBuffer;
 
 /**
- * A queue as its row says.
- *
- * @param uid what stands for the queue in keys
- * @param min first readable offset
- * @param max next offset
- * @param run current run, see {@link Position}
- * @param runStart first offset of that run
- * @param bucket bucket of the newest message, or {@link #NO_BUCKET}
- * @param bucketStart first offset of the queue in that bucket
+ * The stored state of a queue.
+ * @param uid the number that identifies the queue in keys
+ * @param min the first readable offset
+ * @param max the next offset
+ * @param run the current run, see {@link Position}
+ * @param runStart the first offset of that run
+ * @param bucket the bucket of the newest message, or {@link #NO_BUCKET}
+ * @param bucketStart the queue's first offset in that bucket
  */
 record QueueHead(
     int uid, long min, long max, int run, long runStart, long bucket, long bucketStart) {
 
-  /** No message yet. */
+  /**
+   * The queue has no message in any bucket.
+   */
   static final long NO_BUCKET = -1;
 
   private static final int BYTES = 2 * Integer.BYTES + 5 * Long.BYTES;
@@ -34,12 +35,16 @@ record QueueHead(
     return new QueueHead(uid, min, newMax, run, runStart, bucket, bucketStart);
   }
 
-  /** The next message begins this run. */
+  /**
+   * Returns a copy in which the next message starts the given run.
+   */
   QueueHead inRun(int newRun) {
     return new QueueHead(uid, min, max, newRun, max, bucket, bucketStart);
   }
 
-  /** The next message goes into this bucket. */
+  /**
+   * Returns a copy in which the next message goes into the given bucket.
+   */
   QueueHead in(long newBucket) {
     return new QueueHead(uid, min, max, run, runStart, newBucket, max);
   }

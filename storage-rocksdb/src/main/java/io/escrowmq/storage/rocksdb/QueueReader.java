@@ -7,22 +7,30 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds queues and the places of their messages. Thread-safe. */
+/**
+ * Looks up queues and the buckets of their messages. Thread-safe.
+ */
 record QueueReader(Database database) {
-  /** The queue, if it ever had a message. */
+  /**
+   * Returns the head of the queue, if the queue has ever had a message.
+   */
   Optional<QueueHead> head(QueueId queue) {
     return Optional.ofNullable(database.get(Family.QUEUES, Keys.queue(queue)))
         .map(QueueHead::decode);
   }
 
-  /** The bucket with a readable message of the queue; null if it went meanwhile. */
+  /**
+   * Returns the bucket that holds a readable offset of the queue; null if the bucket was dropped meanwhile.
+   */
   @Nullable Bucket bucketOf(QueueHead head, long offset) {
     return offset >= head.bucketStart()
         ? database.bucket(head.bucket())
         : bucketOf(head.uid(), offset);
   }
 
-  /** The first offset of the queue after the bucket in which it has this first one. */
+  /**
+   * Returns the queue's first offset after the bucket in which the queue starts at the given offset.
+   */
   long endInBucket(int uid, long firstInBucket) {
     long[] end = {Long.MAX_VALUE};
     database.scan(

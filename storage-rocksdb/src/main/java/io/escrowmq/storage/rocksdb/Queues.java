@@ -14,7 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/** Gives offsets and writes messages. The committer's alone. */
+/**
+ * Assigns offsets and writes messages. Confined to the committer.
+ */
 final class Queues {
 
   private static final int MOST_CACHED = 100_000;
@@ -24,7 +26,9 @@ final class Queues {
   private final Buckets buckets;
   private final BatchBuffer out;
 
-  /** Heads lately used, the eldest first. */
+  /**
+   * The recently used heads, least recently used first.
+   */
   private final LinkedHashMap<QueueId, Entry> cache = new LinkedHashMap<>(1024, 0.75f, true);
 
   private final List<Entry> changed = new ArrayList<>();
@@ -71,7 +75,9 @@ final class Queues {
     return Outcome.appended(offset, position);
   }
 
-  /** Lets a queue that has not begun do so at an offset. */
+  /**
+   * Sets the first offset of a queue that has not begun.
+   */
   Outcome begin(QueueId id, long firstOffset) {
     Entry entry = entry(id);
     if (entry.head != null) {
@@ -96,7 +102,9 @@ final class Queues {
     }
   }
 
-  /** Lets a queue begin after a bucket that is about to go. */
+  /**
+   * Raises a queue's minimum offset past a bucket that is about to be dropped.
+   */
   void leaveBucket(QueueId id, int uid, long firstInBucket, long bucket) {
     trim(id, new QueueReader(database).endInBucket(uid, firstInBucket));
     Entry entry = entry(id);
@@ -124,14 +132,18 @@ final class Queues {
     trimCache();
   }
 
-  /** The queues that grew since the last call, with their new end. */
+  /**
+   * Returns the queues that have new messages since the last call, with their new end offsets.
+   */
   Map<QueueId, Long> takeGrown() {
     Map<QueueId, Long> taken = grown;
     grown = new HashMap<>();
     return taken;
   }
 
-  /** The queue with a place in the bucket and in a run. */
+  /**
+   * Returns the head of the queue, after ensuring that the queue has a span in the bucket and space in a run.
+   */
   private QueueHead prepare(Entry entry, Bucket bucket) {
     QueueHead head = entry.head;
     if (head == null) {
@@ -191,7 +203,9 @@ final class Queues {
     return loaded;
   }
 
-  /** Nothing is changed now, so anything may go. */
+  /**
+   * No entry has unwritten changes here, so any entry may be evicted.
+   */
   private void trimCache() {
     Iterator<QueueId> eldest = cache.keySet().iterator();
     while (cache.size() > MOST_CACHED) {

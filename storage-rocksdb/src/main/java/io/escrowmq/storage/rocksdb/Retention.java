@@ -28,9 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops the oldest buckets. Queues that have messages there begin later first; then the bucket's
- * row goes, and with it, whatever happens, the bucket. Holds and their messages are elsewhere. One
- * run at a time.
+ * Drops the oldest buckets. First the minimum offsets of the queues in a bucket are raised; then the bucket's row is deleted, after which the bucket is dropped even across a crash. Holds and their messages are stored outside the buckets. One run at a time.
  */
 final class Retention {
 
@@ -66,7 +64,7 @@ final class Retention {
     this.clock = clock;
     this.pressure = pressure;
     this.limits = limits;
-    // A decision that was forgotten before a restart may come again out of another store.
+    // A decision that expired before a restart may be restored again from another store.
     storeClock.forgetBefore(clock.storedBefore(limits.decisions()));
   }
 
@@ -99,21 +97,24 @@ final class Retention {
     }
   }
 
-  /** Not with messages that somebody has yet to read, and not for nothing. */
+  /**
+   * A bucket is dropped early only if all its messages have been consumed and dropping it frees space.
+   */
   private boolean mayGoEarly(Bucket oldest) {
     Map<QueueId, Long> next = new HashMap<>();
     messagesIn(oldest).forEach((queue, messages) -> next.put(queue, messages.max()));
     boolean unread = !readers.haveRead(next);
     if (unread && !stuck) {
       LOG.warn(
-          "the disk is nearly full, and the oldest messages stay because not everybody has read"
-              + " them: free room, or let their consumers catch up");
+          "the disk is nearly full, and the oldest messages are kept because not all" + " consumers have read them: free disk space, or let their consumers catch up");
     }
     stuck = unread;
     return !unread && frees(oldest);
   }
 
-  /** What can be read of the oldest bucket, by queue. */
+  /**
+   * Returns the readable offset ranges in the oldest bucket, by queue.
+   */
   private Map<QueueId, QueueBounds> messagesIn(Bucket oldest) {
     QueueReader queues = new QueueReader(database);
     Map<QueueId, QueueBounds> messages = new HashMap<>();
@@ -132,7 +133,9 @@ final class Retention {
     return messages;
   }
 
-  /** Messages that a backup has too would go for nothing: their room stays taken. */
+  /**
+   * Dropping a bucket that is hard-linked into a backup would lose its messages without freeing space.
+   */
   private boolean frees(Bucket oldest) {
     try {
       for (LiveFileMetaData file : database.whole(RocksDB::getLiveFilesMetaData)) {
@@ -140,16 +143,16 @@ final class Retention {
         if (Bucket.ordinalOf(new String(file.columnFamilyName(), UTF_8)) == oldest.ordinal()
             && HardLinks.isShared(path)) {
           LOG.warn(
-              "the disk is nearly full, and {} is in a backup: delete old backups to free its room",
+              "the disk is nearly full, and {} is in a backup: delete old backups to free" + " its space",
               path);
           return false;
         }
       }
       return true;
     } catch (RocksDBException e) {
-      throw Failures.reading("looking at the files", e);
+      throw Failures.reading("inspecting the files", e);
     } catch (IOException e) {
-      throw new UncheckedIOException("looking at the files", e);
+      throw new UncheckedIOException("inspecting the files", e);
     }
   }
 
@@ -190,7 +193,9 @@ final class Retention {
         bucket.figures().bytes());
   }
 
-  /** No new messages for this bucket; false if it turned out to have young ones. */
+  /**
+   * Stops appending to the bucket. Returns false if the bucket has meanwhile received unexpired messages.
+   */
   private boolean begin(Bucket bucket, long oldMs) {
     if (changes.buckets().isActive(bucket) && !mayGo(bucket, oldMs, false)) {
       return false;
@@ -199,7 +204,9 @@ final class Retention {
     return true;
   }
 
-  /** Lets some queues begin after the bucket; returns where to go on. */
+  /**
+   * Raises the minimum offsets of some queues past the bucket, and returns where to continue.
+   */
   private Optional<Bytes> leave(Bucket bucket, byte[] from) throws RocksDBException {
     List<Member> members = members(bucket, from);
     for (Member member : members) {

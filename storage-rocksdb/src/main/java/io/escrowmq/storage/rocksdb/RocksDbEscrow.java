@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads of held messages; where several rows must agree, of one moment. Thread-safe. */
+/**
+ * Reads held messages, from one snapshot where several rows must be consistent. Thread-safe.
+ */
 record RocksDbEscrow(Database database, StoreClock clock) implements Escrow {
 
   private static final HoldId FIRST_ID = new HoldId(0, 0);
@@ -90,7 +92,9 @@ record RocksDbEscrow(Database database, StoreClock clock) implements Escrow {
     return Holds.counts(database);
   }
 
-  /** The holds that the keys of an index end with. */
+  /**
+   * Returns the holds whose ids end the keys of an index.
+   */
   private List<HoldEntry> entries(
       Family index, byte[] from, int limit, java.util.function.Predicate<byte[]> wanted) {
     return database.atOneMoment(moment -> {

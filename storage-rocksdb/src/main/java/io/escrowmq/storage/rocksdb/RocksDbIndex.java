@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Look-ups by key, one bucket after the other, newest first. Every candidate is compared with the
- * message itself. Thread-safe.
+ * Looks up messages by key, bucket by bucket, newest first. Every candidate is verified against the message itself. Thread-safe.
  */
 record RocksDbIndex(Database database, RocksDbLog log) implements MessageIndex {
   @Override
@@ -95,7 +94,9 @@ record RocksDbIndex(Database database, RocksDbLog log) implements MessageIndex {
     }
   }
 
-  /** Where a page ended. */
+  /**
+   * The position at which a page ended.
+   */
   private record Cursor(long bucket, Bytes key) {
     Bytes encode() {
       byte[] last = key.toArray();

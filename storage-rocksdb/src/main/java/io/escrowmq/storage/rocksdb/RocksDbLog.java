@@ -18,10 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of visible messages. A queue's head is read first: whatever lies within its bounds is in
- * the database then, until retention moves the minimum; so a message that is not found means that
- * the head is worth another look. Reads call the library, which blocks its platform thread on a
- * cold file.
+ * Reads visible messages. A queue's head is read first. All messages within its bounds are in the database until retention raises the minimum, so a missing message means that the head must be read again. Reads call into RocksDB, which blocks the platform thread on a cold file.
  */
 record RocksDbLog(Database database, QueueReader queues, AppendListeners listeners)
     implements MessageLog {
@@ -80,7 +77,9 @@ record RocksDbLog(Database database, QueueReader queues, AppendListeners listene
         .flatMap(bucket -> at(bucket, uid, offset));
   }
 
-  /** The message in the bucket, unless it is below its queue's minimum. */
+  /**
+   * Returns the message in the bucket, unless it is below its queue's minimum offset.
+   */
   Optional<Message> at(Bucket bucket, int uid, long offset) {
     return Optional.ofNullable(message(bucket, uid, offset))
         .filter(message -> offset >= bounds(message.queueId()).min());
@@ -134,7 +133,9 @@ record RocksDbLog(Database database, QueueReader queues, AppendListeners listene
     return taken;
   }
 
-  /** The first offset stored at or after the time; -1 if the queue changed under the search. */
+  /**
+   * Returns the first offset stored at or after the time; -1 if the queue changed during the search.
+   */
   private long search(QueueHead head, long timeMs) {
     long low = head.min();
     long high = head.max();

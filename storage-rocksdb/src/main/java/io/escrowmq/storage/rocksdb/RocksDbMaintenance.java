@@ -15,7 +15,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Care of an open store. Thread-safe. */
+/**
+ * The maintenance operations of an open store. Thread-safe.
+ */
 record RocksDbMaintenance(
     Database database,
     Committer committer,
@@ -43,7 +45,9 @@ record RocksDbMaintenance(
     return Optional.of(retention.clock());
   }
 
-  /** {@link #retain()} in the background: a failure is logged and tried again next time. */
+  /**
+   * Runs {@link #retain()} as a background task: a failure is logged, and the next run retries.
+   */
   void retainQuietly() {
     try {
       if (admission.failure().isEmpty()) {
@@ -52,7 +56,7 @@ record RocksDbMaintenance(
     } catch (StorageException.Closed e) {
       LOG.debug("retention stopped: the store is closing");
     } catch (RuntimeException e) {
-      LOG.warn("retention failed, it will be tried again", e);
+      LOG.warn("retention failed and will be retried", e);
     }
   }
 
@@ -116,7 +120,9 @@ record RocksDbMaintenance(
     return admission.health();
   }
 
-  /** The library compared its blocks; this compares what the client sent. */
+  /**
+   * RocksDB has verified its blocks; this method verifies the checksum of the body that the client sent.
+   */
   private static void check(Bucket bucket, byte[] key, byte[] value) {
     String what = "message " + Keys.offsetOfMessage(key) + " in bucket " + bucket.ordinal();
     try {

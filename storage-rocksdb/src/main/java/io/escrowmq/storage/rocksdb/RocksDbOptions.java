@@ -8,13 +8,11 @@ import io.escrowmq.spi.storage.StorageSettings;
 import java.util.List;
 
 /**
- * What can be tuned, with the defaults; what has an option is described there.
- *
- * @param writeBufferBytes the part of it that memory tables may take before they are flushed
- * @param bucketBytes message bytes after which a new bucket is begun
- * @param bucketMs age at which a new bucket is begun
- * @param releaseBytes most message bytes that the releases of one batch may make visible; a group
- *     is built in the heap
+ * The tunable settings with their defaults. Those with a published option are described there.
+ * @param writeBufferBytes the part of the memory that memtables may use before they are flushed
+ * @param bucketBytes the message bytes after which a new bucket is started
+ * @param bucketMs the age at which a new bucket is started
+ * @param releaseBytes the maximum message bytes that one batch may release, because a group is built on the heap
  */
 record RocksDbOptions(
     long memoryBytes,
@@ -41,11 +39,13 @@ record RocksDbOptions(
       StorageOption.size(
           "memory-bytes",
           256 * MIB,
-          "Memory for its block cache and memory tables together, outside the heap.");
+          "Off-heap memory for the block cache and the memtables together.");
   private static final StorageOption GROUP =
-      StorageOption.size("group-bytes", MIB, "Most bytes written together.");
+      StorageOption.size("group-bytes", MIB, "Maximum number of bytes written as one group.");
 
-  /** What operators can set, in the order of the reference page. */
+  /**
+   * The options that operators can set, in the order of the reference page.
+   */
   static final List<StorageOption> ALL =
       List.of(
           MEMORY,
@@ -54,7 +54,9 @@ record RocksDbOptions(
           FileStoreOptions.DISK_EXPIRE,
           FileStoreOptions.DISK_READ_ONLY);
 
-  /** Reads a store's options; an unknown key or impossible value is an illegal argument. */
+  /**
+   * Parses a store's options. An unknown key or an invalid value is an illegal argument.
+   */
   static RocksDbOptions of(StorageSettings settings) {
     OptionReader reader = new OptionReader("rocksdb", settings.options());
     long memoryBytes = reader.number(MEMORY, 8 * MIB, Long.MAX_VALUE);
@@ -76,7 +78,9 @@ record RocksDbOptions(
     return read;
   }
 
-  /** Coarse enough for few column families, fine enough to keep near what was asked for. */
+  /**
+   * Coarse enough to keep the number of column families low, and fine enough to stay close to the configured retention.
+   */
   private static long defaultBucketMs(RetentionPolicy retention) {
     return Math.clamp(
         retention.maxAge().toMillis() / BUCKETS_BY_AGE, HOUR_MS / 6, BUCKETS_BY_AGE * HOUR_MS);

@@ -13,8 +13,7 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 
 /**
- * Copies of an open store, made by the library: links to its table files, and the end of its
- * write-ahead log, which has whole groups only.
+ * Takes snapshots of an open store as RocksDB checkpoints: hard links to the table files, and the tail of the write-ahead log, which contains only complete groups.
  */
 record RocksDbSnapshots(Database database, DiskPressure pressure) implements Snapshots.OfFiles {
 
@@ -25,7 +24,7 @@ record RocksDbSnapshots(Database database, DiskPressure pressure) implements Sna
     database.checkOpen();
     Optional<StorageException> full = pressure.refusal();
     if (full.isPresent()) {
-      // The library writes its memory to files first, and must not run out of room there.
+      // RocksDB flushes its memtables first, and must not run out of space doing so.
       throw full.get();
     }
     Files.createDirectories(directory);
@@ -34,7 +33,8 @@ record RocksDbSnapshots(Database database, DiskPressure pressure) implements Sna
     try {
       boolean _ =
           database.whole(rocks -> {
-            // Without buckets that come or go: the write-ahead log knows nothing of that.
+            // No bucket may be created or dropped meanwhile, because the write-ahead log does not
+            // record that.
             try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
               checkpoint.createCheckpoint(files.toString());
               return true;

@@ -18,12 +18,16 @@ final class RocksDbStorage extends AssembledStorage {
     this.engine = engine;
   }
 
-  /** Opens a store as {@link io.escrowmq.spi.storage.StorageProvider#open} says. */
+  /**
+   * Opens a store as specified by {@link io.escrowmq.spi.storage.StorageProvider#open}.
+   */
   static RocksDbStorage open(StorageSettings settings, StorageContext context) {
     return open(settings, context, UnaryOperator.identity());
   }
 
-  /** Opens a store whose groups pass through something on their way, for tests. */
+  /**
+   * Opens a store with a decorator around the sink of its groups, for tests.
+   */
   static RocksDbStorage open(
       StorageSettings settings, StorageContext context, UnaryOperator<GroupSink> detour) {
     requireLocal("rocksdb", settings.durability());

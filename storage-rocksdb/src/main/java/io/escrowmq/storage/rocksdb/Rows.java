@@ -10,14 +10,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Table rows, as the batches of a group change them. The committer's alone. */
+/**
+ * Applies the changes of a group's batches to table rows. Confined to the committer.
+ */
 final class Rows {
 
   private final Database database;
   private final StoreState state;
   private final BatchBuffer out;
 
-  /** Rows that this group changed or asked for. */
+  /**
+   * The rows that this group has changed or read.
+   */
   private final Map<Name, Optional<TableRow>> known = new HashMap<>();
 
   private record Name(String table, Bytes key) {}
@@ -42,12 +46,16 @@ final class Rows {
     out.delete(database.number(Family.ROWS), RowKeys.row(delete.table(), delete.key()));
   }
 
-  /** The group is complete. */
+  /**
+   * Clears the cached rows at the end of a group.
+   */
   void stage() {
     known.clear();
   }
 
-  /** The row as the batches so far left it. */
+  /**
+   * Returns the row, including the changes of the group's earlier batches.
+   */
   Optional<TableRow> find(String table, Bytes key) {
     return known.computeIfAbsent(
         new Name(table, key),

@@ -4,7 +4,7 @@ import io.escrowmq.rocksdb.files.Decision;
 import io.escrowmq.spi.storage.TimeSource;
 
 /**
- * The store's time: the clock, except that it never goes back. Read by all, moved by one thread.
+ * Provides the store time, which follows the clock but never decreases. Any thread may read it; one thread advances it.
  */
 final class StoreClock {
 
@@ -30,12 +30,16 @@ final class StoreClock {
     }
   }
 
-  /** True if the decision may still be here, but counts as forgotten. */
+  /**
+   * Returns whether the decision has expired, although it may still be stored.
+   */
   boolean isForgotten(Decision decision) {
     return decision.decidedAtMs() < forgottenBeforeMs;
   }
 
-  /** Decisions made before the time are forgotten from now on. */
+  /**
+   * Treats all decisions made before the time as expired.
+   */
   void forgetBefore(long timeMs) {
     forgottenBeforeMs = timeMs;
   }

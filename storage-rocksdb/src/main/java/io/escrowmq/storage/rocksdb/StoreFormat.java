@@ -11,10 +11,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** The file that says which layout a store has: one line, {@code escrowmq-rocksdb 1}. */
+/**
+ * The file that records a store's format version, as one line: {@code escrowmq-rocksdb 1}.
+ */
 final class StoreFormat {
 
-  /** The layout that this code reads and writes. */
+  /**
+   * The format version that this code reads and writes.
+   */
   static final int VERSION = 1;
 
   private static final String FILE = "format";
@@ -23,14 +27,15 @@ final class StoreFormat {
 
   private StoreFormat() {}
 
-  /** True if a store of any format is there. */
+  /**
+   * Returns whether the directory contains a store of any format version.
+   */
   static boolean exists(Path directory) {
     return Files.exists(directory.resolve(FILE));
   }
 
   /**
-   * Checks the layout of an existing store, or gives a new one its file.
-   *
+   * Checks the format version of an existing store, or creates the file for a new store.
    * @throws StorageException if this code cannot read the store
    */
   static void check(Path directory) throws IOException {

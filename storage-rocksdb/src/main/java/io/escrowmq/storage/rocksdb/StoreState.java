@@ -3,7 +3,9 @@ package io.escrowmq.storage.rocksdb;
 import io.escrowmq.rocksdb.files.BatchBuffer;
 import java.nio.ByteBuffer;
 
-/** The store's counters, as one row. The committer's alone. */
+/**
+ * The store's counters, persisted as one row. Confined to the committer.
+ */
 final class StoreState {
 
   private static final int BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
@@ -29,7 +31,9 @@ final class StoreState {
     }
   }
 
-  /** A row version that no row ever had. */
+  /**
+   * Returns a row version that has never been used.
+   */
   long nextVersion() {
     return ++lastVersion;
   }
@@ -38,7 +42,9 @@ final class StoreState {
     return ++lastBucket;
   }
 
-  /** What stands for a new queue in keys. */
+  /**
+   * Returns the number that identifies a new queue in keys.
+   */
   int nextUid() {
     return ++lastUid;
   }

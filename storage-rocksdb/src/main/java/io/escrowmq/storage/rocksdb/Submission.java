@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A batch on its way, with messages of its own.
- *
- * @param hashes per mutation what its message is found by; empty if it appends none
- * @param needsJudging whether anything in it can fail
- * @param bytes what it takes in the queue
- * @param sync whether the receipt waits for the device
+ * A queued batch, with its own copies of the messages.
+ * @param hashes for each mutation the index hashes of its message; empty if it appends none
+ * @param needsJudging whether any mutation can cause a rejection
+ * @param bytes the memory that the batch uses in the queue
+ * @param sync whether the receipt waits for a sync
  */
 record Submission(
     List<Mutation> mutations,

@@ -63,12 +63,16 @@ public final class JsonObject {
     return members.get(name) != null;
   }
 
-  /** A text member that must be there and not be empty. */
+  /**
+   * Returns a string member that must be present and not empty.
+   */
   public String text(String name) {
     return optionalText(name).filter(it -> !it.isEmpty()).orElseThrow(() -> missing(name));
   }
 
-  /** A text member, or the default. */
+  /**
+   * Returns a string member, or the default if absent.
+   */
   public String textOr(String name, String absent) {
     return optionalText(name).orElse(absent);
   }
@@ -77,12 +81,16 @@ public final class JsonObject {
     return find(name).map(value -> asText(name, value));
   }
 
-  /** A text, or a whole number as text, if it is there. */
+  /**
+   * Returns an optional string, or an integer as a string.
+   */
   public Optional<String> textOrNumber(String name) {
     return find(name).map(value -> isInteger(value) ? value.toString() : asText(name, value));
   }
 
-  /** A whole number within a range, both ends included. */
+  /**
+   * Returns an integer within an inclusive range.
+   */
   public long number(String name, long absent, long min, long max) {
     return find(name).map(value -> asNumber(name, value, min, max)).orElse(absent);
   }
@@ -92,17 +100,23 @@ public final class JsonObject {
     return number(name, absent, Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
-  /** A whole number of 32 bits, or the default. */
+  /**
+   * Returns a 32-bit integer member, or the default if absent.
+   */
   public int intOr(String name, int absent) {
     return (int) number(name, absent, Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
-  /** A truth value, false if absent. */
+  /**
+   * Returns a boolean member, or false if absent.
+   */
   public boolean flag(String name) {
     return flagOr(name, false);
   }
 
-  /** A truth value, or the default. */
+  /**
+   * Returns a boolean member, or the default if absent.
+   */
   public boolean flagOr(String name, boolean absent) {
     return switch (find(name).orElse(absent)) {
       case Boolean bool -> bool;
@@ -122,24 +136,32 @@ public final class JsonObject {
     return texts;
   }
 
-  /** An object member, or null. */
+  /**
+   * Returns an object member, or null if absent.
+   */
   public @Nullable JsonObject objectOrNull(String name) {
     return find(name).map(value -> asObject(name, value)).orElse(null);
   }
 
-  /** The objects of a list member; an absent list is empty. */
+  /**
+   * Returns the objects of an array member; empty if absent.
+   */
   public List<JsonObject> objects(String name) {
     return list(name).stream().map(value -> asObject(name, value)).toList();
   }
 
-  /** Several texts, or a single one; none if there is no such member. */
+  /**
+   * Returns an array of strings or a single string as a list; empty if the field is absent.
+   */
   public List<String> texts(String name) {
     return find(name).orElse(null) instanceof String single
         ? List.of(single)
         : list(name).stream().map(value -> asText(name, value)).toList();
   }
 
-  /** The numbers of a list member; an absent list is empty. */
+  /**
+   * Returns the numbers of an array member; empty if absent.
+   */
   public List<Long> numbers(String name) {
     return list(name).stream()
         .map(value -> asNumber(name, value, Long.MIN_VALUE, Long.MAX_VALUE))

@@ -6,17 +6,23 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/** What a mistyped name was meant to be. */
+/**
+ * Suggests the intended name for a mistyped one.
+ */
 public final class Spelling {
 
   private Spelling() {}
 
-  /** The known name that is most like the given one, if any is like it at all. */
+  /**
+   * Returns the known name that is most similar to the given name, if any is similar enough.
+   */
   public static Optional<String> nearest(String given, Collection<String> known) {
     return nearest(given, known, 2);
   }
 
-  /** The same for long names, in which more letters may be wrong. */
+  /**
+   * Returns the most similar name with a custom edit distance, for long names.
+   */
   public static Optional<String> nearest(String given, Collection<String> known, int mostWrong) {
     String wanted = given.toLowerCase(Locale.ROOT);
     ToIntFunction<String> distance = name -> distance(wanted, name.toLowerCase(Locale.ROOT));
@@ -25,7 +31,9 @@ public final class Spelling {
         .filter(name -> distance.applyAsInt(name) <= Math.max(mostWrong, wanted.length() / 3));
   }
 
-  /** Edits (insert, delete, replace) that lead from one text to the other. */
+  /**
+   * Returns the Levenshtein distance: the number of insertions, deletions and replacements between two texts.
+   */
   public static int distance(String from, String to) {
     int[] previous = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {

@@ -3,7 +3,9 @@ package io.escrowmq.rocksdb.files;
 import io.escrowmq.spi.storage.HoldStatus;
 import java.nio.ByteBuffer;
 
-/** What is remembered of a decided hold; offset and position are -1 if it was discarded. */
+/**
+ * The stored outcome of a decided hold. The offset and the position are -1 if the hold was discarded.
+ */
 public record Decision(boolean released, long queueOffset, long position, long decidedAtMs) {
 
   private static final byte RELEASED = 1;
@@ -12,7 +14,9 @@ public record Decision(boolean released, long queueOffset, long position, long d
     return new Decision(false, -1, -1, nowMs);
   }
 
-  /** As somebody else made it. */
+  /**
+   * Converts a decision that another store made.
+   */
   public static Decision of(HoldStatus status) {
     return new Decision(
         status.state() == HoldStatus.State.RELEASED,
@@ -26,7 +30,9 @@ public record Decision(boolean released, long queueOffset, long position, long d
     return new HoldStatus(state, queueOffset, position, decidedAtMs);
   }
 
-  /** As it is stored; {@code discarded} is the engine's number for that, any but 1. */
+  /**
+   * Encodes the decision; {@code discarded} is the engine's code for a discard, and may be any value but 1.
+   */
   public byte[] encode(int discarded) {
     return ByteBuffer.allocate(1 + 3 * Long.BYTES)
         .put(released ? RELEASED : (byte) discarded)

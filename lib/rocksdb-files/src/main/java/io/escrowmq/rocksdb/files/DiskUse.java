@@ -7,10 +7,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** How full a store's file system was when last looked at; its size is 0 if nobody has yet. */
+/**
+ * A sample of how full a store's file system is. The total size is 0 before the first sample.
+ */
 public record DiskUse(Path directory, long usableBytes, long totalBytes) {
 
-  /** Before anybody looked: empty. */
+  /**
+   * Returns the value before the first sample, which counts as an empty disk.
+   */
   public static DiskUse unknown(Path directory) {
     return new DiskUse(directory, Long.MAX_VALUE, 0);
   }
@@ -23,7 +27,9 @@ public record DiskUse(Path directory, long usableBytes, long totalBytes) {
     return totalBytes <= 0 ? 0 : (int) (100 - 100.0 * usableBytes / totalBytes);
   }
 
-  /** Why something is refused from a limit on. */
+  /**
+   * Returns the error for a write that is rejected because disk use has reached the limit.
+   */
   public StorageException atLimit(int limitPercent) {
     return full("is " + percent() + " % full, the limit is " + limitPercent + " %");
   }
@@ -33,8 +39,7 @@ public record DiskUse(Path directory, long usableBytes, long totalBytes) {
   }
 
   /**
-   * The health of an open store on it, given why it writes nothing any more or refuses messages, if
-   * so, and whether old ones expire early.
+   * Returns the health of an open store on this file system, given its permanent write failure and its reason for rejecting messages, if any, and whether old messages expire early.
    */
   public StorageHealth health(
       Optional<StorageException> failure, Optional<StorageException> refusal, boolean high) {
@@ -48,8 +53,7 @@ public record DiskUse(Path directory, long usableBytes, long totalBytes) {
         ? new StorageHealth(
             StorageHealth.State.DEGRADED,
             "the file system is " + percent() + " % full",
-            "Free disk space, let slow consumers catch up, or shorten the retention. The oldest"
-                + " messages go early, unread ones only if you have chosen that.")
+            "Free disk space, let slow consumers catch up, or shorten the retention. The" + " oldest messages are deleted early; unread ones only if you have configured" + " that.")
         : StorageHealth.UP;
   }
 

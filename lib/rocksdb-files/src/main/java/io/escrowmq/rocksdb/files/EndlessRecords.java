@@ -17,16 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Damage that the library would read for ever. Since 9.x its log reader answers a record of a
- * recycled log, in a log that is not one, without stepping over it (facebook/rocksdb issue 13333),
- * so that opening never returns. One flipped bit or a torn tail is enough, and no store here has
- * such records. Before the library sees it, the type of such a record becomes one that nobody uses:
- * then its checksum is wrong, which the library handles like any other damage.
- *
- * <p>The format of its logs, from its page "Write Ahead Log File Format": blocks of 32 KiB; records
- * of a masked CRC32C (4 bytes, of type and payload), a length (2), a type (1) and the payload, all
- * little endian; no record crosses a block, and fewer than 7 bytes at a block's end are unused.
- * Manifests have the same format.
+ * Repairs damage on which RocksDB would loop forever. Since 9.x, when its log reader meets a recyclable record type in a log that is not recycled, it does not advance past the record (facebook/rocksdb issue 13333), so opening never returns. One flipped bit or a torn tail is enough to cause this, and no store here has legitimate records of these types. Before RocksDB opens the files, the type of such a record is changed to an unused value. The record's checksum is then wrong, which RocksDB handles like any other damage. <p>The log format, from RocksDB's page "Write Ahead Log File Format": blocks of 32 KiB; records of a masked CRC32C (4 bytes, of type and payload), a length (2), a type (1) and the payload, all little endian; no record crosses a block, and fewer than 7 bytes at a block's end are unused. Manifests have the same format.
  */
 public final class EndlessRecords {
 
@@ -36,21 +27,27 @@ public final class EndlessRecords {
   private static final int TYPE_AT = 6;
   private static final int CHECKSUM_MASK = 0xa282ead8;
 
-  /** Whole, first, middle, last; sizes of timestamps; the log before this one. */
+  /**
+   * The recyclable record types: full, first, middle, last, timestamp sizes, and predecessor log.
+   */
   private static final Set<Integer> RECYCLED_TYPES = Set.of(5, 6, 7, 8, 11, 131);
 
   private static final byte NO_TYPE = 127;
 
   private final Path directory;
 
-  /** The type byte of a record that would be read for ever. */
+  /**
+   * The type byte of a record on which RocksDB would loop.
+   */
   public record Found(Path file, long position, int type) {}
 
   public EndlessRecords(Path directory) {
     this.directory = directory;
   }
 
-  /** Makes every such record an ordinarily damaged one. Does nothing if the store is in use. */
+  /**
+   * Turns every such record into an ordinary damaged record. Does nothing if the store is in use.
+   */
   public void defuse() throws IOException {
     if (!Files.isDirectory(directory)) {
       return;
@@ -59,7 +56,8 @@ public final class EndlessRecords {
     if (found.isEmpty()) {
       return;
     }
-    // Only now: closing this file would end the lock of a database that this process has open.
+    // Locks only when a repair is needed, because closing this file would release the lock of a
+    // database that this process has open.
     Path lockFile = directory.resolve("LOCK");
     try (FileChannel channel =
             FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -73,7 +71,9 @@ public final class EndlessRecords {
     }
   }
 
-  /** Every such record that the library would come to. */
+  /**
+   * Returns every such record that RocksDB would reach.
+   */
   public List<Found> find() throws IOException {
     List<Found> found = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
@@ -107,7 +107,9 @@ public final class EndlessRecords {
     }
   }
 
-  /** Where the first such record of the block begins, or -1. Damage ends a block. */
+  /**
+   * Returns the start of the first such record in the block, or -1. Other damage ends the search of a block.
+   */
   private static int endlessIn(ByteBuffer block) {
     int at = 0;
     while (block.limit() - at >= HEADER_BYTES) {
@@ -136,7 +138,7 @@ public final class EndlessRecords {
 
   private static void overwrite(Found record) throws IOException {
     LOG.warn(
-        "{} is damaged: byte {} was {} and is {} now, or RocksDB would read it for ever",
+        "{} is damaged: byte {} was changed from {} to {}, because RocksDB would otherwise" + " loop forever",
         record.file(),
         record.position(),
         record.type(),

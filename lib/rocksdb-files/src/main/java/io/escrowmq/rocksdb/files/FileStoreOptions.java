@@ -2,14 +2,16 @@ package io.escrowmq.rocksdb.files;
 
 import io.escrowmq.spi.storage.StorageOption;
 
-/** Settings that every engine with files has. */
+/**
+ * The settings that all file-based engines share.
+ */
 public final class FileStoreOptions {
 
   public static final StorageOption RETENTION_INTERVAL =
       StorageOption.number(
           "retention-interval-ms",
           60_000,
-          "Time between two runs of the retention, milliseconds; 0 for none.");
+          "Interval between two retention runs, in milliseconds; 0 for none.");
 
   public static final StorageOption DISK_EXPIRE =
       StorageOption.number(

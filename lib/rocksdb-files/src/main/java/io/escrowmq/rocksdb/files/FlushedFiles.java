@@ -13,9 +13,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * The files of an open database as they are, without what is only in memory. The library's own
- * {@code Checkpoint} writes memory to files first: at a moment that a database without a
- * write-ahead log must choose itself.
+ * Copies the flushed files of an open database, without the memtables. RocksDB's own {@code Checkpoint} flushes first, but a database without a write-ahead log must choose the moment of each flush itself.
  */
 public final class FlushedFiles {
 
@@ -24,7 +22,9 @@ public final class FlushedFiles {
 
   private FlushedFiles() {}
 
-  /** Makes a database of them, with links to those that never change. */
+  /**
+   * Creates a database from the flushed files, with hard links to the immutable ones.
+   */
   public static void link(RocksDB database, Path copy) throws RocksDBException, IOException {
     Path directory = Path.of(database.getName());
     Files.createDirectories(copy);
@@ -45,7 +45,9 @@ public final class FlushedFiles {
     }
   }
 
-  /** What the manifest says later is about files that are not there. */
+  /**
+   * Copies only a prefix of the manifest, because later entries refer to files that are not in the copy.
+   */
   private static void copy(Path manifest, Path copy, long bytes) throws IOException {
     try (FileChannel from = FileChannel.open(manifest, StandardOpenOption.READ);
         FileChannel to =

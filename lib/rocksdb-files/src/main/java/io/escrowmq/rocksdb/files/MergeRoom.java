@@ -5,14 +5,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
 
 /**
- * Lets RocksDB merge files only where there is room for the result. A merge that runs out of room
- * leaves an error behind, with which the next atomic flush fails although there is room for it. The
- * library compares what a merge needs with a limit on the size of its files; this one says by how
- * much they may grow. Thread-safe.
+ * Lets RocksDB compact files only if the disk has space for the result. A compaction that runs out of space leaves an error that fails the next atomic flush, even if there is space for the flush. RocksDB checks a compaction against a limit on the total file size; this class sets how much the files may grow. Thread-safe.
  */
 public final class MergeRoom implements AutoCloseable {
 
-  /** Never reached by files, and less than what {@link ErrorRecovery} waits for. */
+  /**
+   * Never reached by the files, and less than the space that {@link ErrorRecovery} waits for.
+   */
   private static final long LIMIT = 1L << 60;
 
   private final SstFileManager files;
@@ -27,7 +26,9 @@ public final class MergeRoom implements AutoCloseable {
     return files;
   }
 
-  /** So much may merges take from now on. */
+  /**
+   * Sets the number of bytes that compactions may use.
+   */
   public void set(long bytes) {
     files.setCompactionBufferSize(Math.max(LIMIT - files.getTotalSize() - bytes, 0));
   }

@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the library's native part, once for each process. The library would unpack it into the
- * temporary directory and delete it when the process ends, so that every killed server left 17 MB
- * there; here the file is deleted as soon as it is loaded.
+ * Loads RocksDB's native library, once per process. RocksDB would extract it to the temporary directory and delete it at exit, so every killed server would leave 17 MB behind. This class deletes the file as soon as it is loaded.
  */
 public final class NativeLibrary {
 
@@ -25,13 +23,15 @@ public final class NativeLibrary {
   private NativeLibrary() {}
 
   /**
-   * Loads it from a folder that only this account can read; {@code Unavailable} if none will do.
+   * Loads the library from a directory that only this account can read. Throws {@code Unavailable} if no directory works.
    */
   public static void load() {
     load(NativeParts.folders());
   }
 
-  /** Tries these folders in their order. */
+  /**
+   * Tries the directories in order.
+   */
   static void load(List<Path> places) {
     List<String> refusals = new ArrayList<>();
     for (Path place : places) {
@@ -60,7 +60,9 @@ public final class NativeLibrary {
     }
   }
 
-  /** The folder with its file system, which an operator has to mount in another way. */
+  /**
+   * Describes the directory with its file system, which an operator may have to remount.
+   */
   private static String mount(Path place) {
     try {
       return place + ", mounted as " + Files.getFileStore(place);
@@ -69,7 +71,9 @@ public final class NativeLibrary {
     }
   }
 
-  /** What is loaded stays in memory without its file; where it may not be deleted, it stays. */
+  /**
+   * A loaded library does not need its file. A file that cannot be deleted is left in place.
+   */
   private static void clear(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {
@@ -77,7 +81,7 @@ public final class NativeLibrary {
       }
       Files.deleteIfExists(folder);
     } catch (FileSystemException e) {
-      LOG.debug("{} stays until somebody deletes it", folder, e);
+      LOG.debug("{} could not be deleted and is left in place", folder, e);
     }
   }
 }

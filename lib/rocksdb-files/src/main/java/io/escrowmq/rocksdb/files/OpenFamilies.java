@@ -17,11 +17,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * The column families of an open database. Whoever uses the database does so within {@link
- * #enter()}: {@link #close} waits for them and refuses those that come later, because the library
- * would crash. Thread-safe.
- *
- * @param <F> names the families that every such database has
+ * The column families of an open database. All access happens within {@link #enter()}: {@link #close} waits for current accesses and rejects later ones, which would crash the native library. Thread-safe.
+ * @param <F> the enum of the families that every such database has
  */
 public final class OpenFamilies<F extends Enum<F>> {
 
@@ -34,15 +31,16 @@ public final class OpenFamilies<F extends Enum<F>> {
   private final Visit visit = gate.readLock()::unlock;
   private boolean closed;
 
-  /** A use of the database, until it is closed. */
+  /**
+   * An access to the database, which lasts until it is closed.
+   */
   public interface Visit extends AutoCloseable {
     @Override
     void close();
   }
 
   /**
-   * The families of a database that was just opened; their handles come first, in the order of the
-   * names. {@code failure} says what a failure means, given what was being done.
+   * Wraps the families of a newly opened database. Their handles come first, in the order of the enum constants. {@code failure} converts an error, given the name of the operation.
    */
   public OpenFamilies(
       RocksDB database,
@@ -62,7 +60,9 @@ public final class OpenFamilies<F extends Enum<F>> {
     }
   }
 
-  /** Begins to use the database; throws {@code Closed} if it is closed. */
+  /**
+   * Starts an access to the database; throws {@code Closed} if the database is closed.
+   */
   public Visit enter() {
     gate.readLock().lock();
     if (closed) {
@@ -72,7 +72,9 @@ public final class OpenFamilies<F extends Enum<F>> {
     return visit;
   }
 
-  /** Reads and writes under way. */
+  /**
+   * Returns the number of reads and writes in progress.
+   */
   public int visits() {
     return gate.getReadLockCount();
   }
@@ -85,12 +87,16 @@ public final class OpenFamilies<F extends Enum<F>> {
     return requireNonNull(handles.get(family));
   }
 
-  /** What a family is called in a batch. */
+  /**
+   * Returns the id of a family in a write batch.
+   */
   public int number(F family) {
     return requireNonNull(numbers.get(family));
   }
 
-  /** The value, or null if there is none. */
+  /**
+   * Returns the value, or null if there is none.
+   */
   public byte @Nullable [] get(F family, byte[] key) {
     return get(handle(family), reading, key);
   }
@@ -103,7 +109,9 @@ public final class OpenFamilies<F extends Enum<F>> {
     }
   }
 
-  /** Visits rows in key order from the first key that is not less. */
+  /**
+   * Visits rows in key order, starting at the given key.
+   */
   public void scan(F family, byte[] from, RowVisitor visitor) {
     scan(handle(family), reading, from, visitor);
   }
@@ -124,8 +132,7 @@ public final class OpenFamilies<F extends Enum<F>> {
   }
 
   /**
-   * Waits for reads under way, runs the last use of the database, and closes the families and then
-   * the database itself. Nothing happens the second time.
+   * Waits for reads in progress, runs the final action on the database, and closes the families and then the database. Idempotent.
    */
   public void close(Runnable before, Runnable after) {
     gate.writeLock().lock();

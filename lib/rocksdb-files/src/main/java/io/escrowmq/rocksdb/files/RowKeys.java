@@ -9,8 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Keys of holds and table rows, made so that unsigned byte order is the order wanted. They are
- * stored: never change one. Stateless.
+ * Encodes the keys of holds and table rows so that unsigned byte order is the desired order. The keys are persisted and must never change. Stateless.
  */
 public final class RowKeys {
 
@@ -20,7 +19,9 @@ public final class RowKeys {
     return ByteBuffer.allocate(HoldId.BYTES).putLong(id.high()).putLong(id.low()).array();
   }
 
-  /** Of a hold among those of its kind. */
+  /**
+   * Returns the key that orders a hold by kind and id.
+   */
   public static byte[] ofKind(HoldKind kind, HoldId id) {
     return ByteBuffer.allocate(1 + HoldId.BYTES)
         .put((byte) kind.code())
@@ -29,7 +30,9 @@ public final class RowKeys {
         .array();
   }
 
-  /** Of a hold among those of its kind, by the time at which it is due. */
+  /**
+   * Returns the key that orders a hold by kind and wake-up time.
+   */
   public static byte[] due(HoldKind kind, long wakeAtMs, HoldId id) {
     return ByteBuffer.allocate(1 + Long.BYTES + HoldId.BYTES)
         .put((byte) kind.code())
@@ -47,14 +50,18 @@ public final class RowKeys {
         .array();
   }
 
-  /** The hold id at the end of a key. */
+  /**
+   * Returns the hold id at the end of a key.
+   */
   public static HoldId lastId(byte[] key) {
     ByteBuffer buffer = ByteBuffer.wrap(key);
     int at = key.length - HoldId.BYTES;
     return new HoldId(buffer.getLong(at), buffer.getLong(at + Long.BYTES));
   }
 
-  /** Of a table's row; with an empty key what all rows of the table begin with. */
+  /**
+   * Returns the key of a table row; for an empty key, the common prefix of all rows of the table.
+   */
   public static byte[] row(String table, Bytes key) {
     byte[] name = table.getBytes(UTF_8);
     byte[] bytes = key.toArray();
@@ -73,7 +80,9 @@ public final class RowKeys {
     return new String(rowKey, 0, end, UTF_8);
   }
 
-  /** Greater than every row of the table, less than any row of the next one. */
+  /**
+   * Returns a key that is greater than every row of the table and less than any row of the next table.
+   */
   static byte[] afterTable(String table) {
     byte[] name = table.getBytes(UTF_8);
     byte[] end = Arrays.copyOf(name, name.length + 1);
@@ -86,7 +95,9 @@ public final class RowKeys {
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  /** The smallest key that is greater than this one. */
+  /**
+   * Returns the smallest key that is greater than the given one.
+   */
   public static byte[] after(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
   }

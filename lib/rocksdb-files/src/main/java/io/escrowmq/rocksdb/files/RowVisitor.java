@@ -1,9 +1,13 @@
 package io.escrowmq.rocksdb.files;
 
-/** Sees rows in key order. */
+/**
+ * Visits rows in key order.
+ */
 @FunctionalInterface
 public interface RowVisitor {
 
-  /** A row; false ends the visit. */
+  /**
+   * Visits a row; returns false to end the scan.
+   */
   boolean row(byte[] key, byte[] value);
 }

@@ -8,7 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a store does by itself now and then, each chore beside the others. Thread-safe. */
+/**
+ * Runs the periodic background tasks of a store, concurrently with each other. Thread-safe.
+ */
 public final class StoreChores implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreChores.class);
@@ -20,7 +22,9 @@ public final class StoreChores implements AutoCloseable {
     void run() throws IOException;
   }
 
-  /** Threads without chores, named after the engine: {@code most} chores may run at once. */
+  /**
+   * Creates a scheduler whose threads are named after the engine; at most {@code most} tasks run at once.
+   */
   public StoreChores(String engine, int most) {
     worker =
         Executors.newScheduledThreadPool(
@@ -28,9 +32,8 @@ public final class StoreChores implements AutoCloseable {
   }
 
   /**
-   * Does something again and again; a failure is logged and does not end it.
-   *
-   * @param pauseMs from its end to its next beginning, milliseconds; 0 for never
+   * Runs a task periodically. A failure is logged and does not cancel the task.
+   * @param pauseMs the delay between the end of one run and the start of the next, in milliseconds; 0 to never run the task
    */
   public void repeat(String what, long pauseMs, Chore chore) {
     if (pauseMs > 0) {
@@ -51,7 +54,9 @@ public final class StoreChores implements AutoCloseable {
     }
   }
 
-  /** Stops and waits for what is running. */
+  /**
+   * Stops the scheduler and waits for the running tasks.
+   */
   @Override
   public void close() {
     worker.shutdown();

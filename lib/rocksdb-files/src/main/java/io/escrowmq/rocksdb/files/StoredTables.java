@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Table rows in a family of their own: key {@link RowKeys#row}, value int64 version and the row's
- * value. As thread-safe as the family.
+ * Stores table rows in their own column family. The key is {@link RowKeys#row}; the value is an int64 version followed by the row's value. As thread-safe as the family.
  */
 public record StoredTables<F extends Enum<F>>(OpenFamilies<F> database, F rows) implements Tables {
 

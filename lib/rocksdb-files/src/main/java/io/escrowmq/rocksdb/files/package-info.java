@@ -1,7 +1,5 @@
 /**
- * Care for what RocksDB leaves to its users: its native part, damage that it cannot read, and many
- * changes in one call. Both engines that embed it begin here. Start with {@link
- * io.escrowmq.rocksdb.files.EndlessRecords}.
+ * Support code that both RocksDB-based engines share: loading the native library, repairing damage that RocksDB cannot read, and batching many changes into one call. Start with {@link io.escrowmq.rocksdb.files.EndlessRecords}.
  */
 @NullMarked
 package io.escrowmq.rocksdb.files;

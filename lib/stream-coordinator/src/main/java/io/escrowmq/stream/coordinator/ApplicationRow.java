@@ -13,12 +13,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * An application, as each of its brokers keeps it.
- *
- * @param plan of the instance that started last
- * @param retired steps of earlier plans, whose state is still there
- * @param formerInputs topics that earlier plans read: state may have been made of them
- * @param resetting true from the beginning of a reset on
+ * An application, as each of its brokers stores it.
+ * @param plan the plan of the instance that started last
+ * @param retired the steps of earlier plans whose state still exists
+ * @param formerInputs the topics that earlier plans read, from which state may have been derived
+ * @param resetting true once a reset has begun
  */
 public record ApplicationRow(
     String name,
@@ -30,14 +29,15 @@ public record ApplicationRow(
   private static final int VERSION = 1;
   private static final int MOST_BYTES = 256 << 10;
 
-  /** No client can send to a topic whose name has it, nor create one. */
+  /**
+   * No client can create or send to a topic whose name contains this separator.
+   */
   private static final String SEPARATOR = ":";
 
   /**
-   * What is to be stored when an instance starts.
-   *
-   * @param stored what was there; it stays as it is if it has another layout
-   * @throws StreamRefusal if the plan cannot go on with what is stored
+   * Returns the row to store when an instance starts.
+   * @param stored the existing row, which is returned unchanged if it has a different layout
+   * @throws StreamRefusal if the plan is incompatible with the stored row
    */
   public static ApplicationRow opened(
       String name, Optional<ApplicationRow> stored, Open.Definition wanted) {
@@ -50,7 +50,7 @@ public record ApplicationRow(
                     name, wanted.layout(), wanted.plan(), List.of(), List.of(), false));
     if (row.bytes().length > MOST_BYTES) {
       throw new StreamRefusal(
-          "the topology of " + name + " takes more than 256 KiB to describe", "Split it.");
+          "the topology of " + name + " takes more than 256 KiB to describe", "Split the topology.");
     }
     return row;
   }
@@ -64,13 +64,13 @@ public record ApplicationRow(
         || !wanted.layout().id().matches("[0-9a-f]{8}")
         || wanted.layout().homes().isEmpty()) {
       throw new StreamRefusal(
-          "the application or one of its steps has an impossible name or layout",
+          "the application or one of its steps has an invalid name or layout",
           "Use 1 to 48 letters, digits, - and _.");
     }
     int most = Math.max(plan.steps().size(), Math.max(plan.inputs().size(), plan.outputs().size()));
     if (most > Plan.MOST) {
       throw new StreamRefusal(
-          "a topology has at most " + Plan.MOST + " inputs, outputs and named steps", "Split it.");
+          "a topology has at most " + Plan.MOST + " inputs, outputs and named steps", "Split the topology.");
     }
   }
 
@@ -82,9 +82,9 @@ public record ApplicationRow(
     Plan next = wanted.plan();
     if (next.inputs().stream().noneMatch(it -> !it.startsWith("%") && plan.inputs().contains(it))) {
       throw new StreamRefusal(
-          "application %s reads %s, and this topology reads none of them: it may be another one"
+          ("application %s reads %s, and this topology reads none of them: it may be a" + " different application")
               .formatted(name, plan.inputs()),
-          "Give it a name of its own, or forget the former one: ./mq streams reset " + name);
+          "Give this application its own name, or reset the former one: ./mq streams reset " + name);
     }
     Map<String, Plan.Step> former = new LinkedHashMap<>();
     everyStep().forEach(step -> former.put(step.name(), step));
@@ -94,7 +94,7 @@ public record ApplicationRow(
         throw new StreamRefusal(
             "step %s of application %s has the state of '%s', and this topology makes it '%s'"
                 .formatted(step.name(), name, before.meaning(), step.meaning()),
-            "Give the step a new name, which begins empty, or begin anew: ./mq streams reset "
+            "Give the step a new name, so that it starts with empty state, or reset the" + " application: ./mq streams reset "
                 + name);
       }
     }
@@ -103,11 +103,13 @@ public record ApplicationRow(
     return new ApplicationRow(name, known, next, List.copyOf(former.values()), dropped, false);
   }
 
-  /** Refuses an application that is half forgotten. */
+  /**
+   * Rejects an application whose reset has not finished.
+   */
   public void requireUsable() {
     if (resetting) {
       throw new StreamRefusal(
-          "a reset of application " + name + " has begun and not ended",
+          "a reset of application " + name + " has begun and not finished",
           "Wait for it, or repeat it: ./mq streams reset " + name);
     }
   }
@@ -116,20 +118,23 @@ public record ApplicationRow(
     return new ApplicationRow(name, layout, plan, retired, formerInputs, true);
   }
 
-  /** All topics that its state may have been made of. */
+  /**
+   * Returns all topics from which the application's state may have been derived.
+   */
   public List<String> everyInput() {
     return Stream.concat(plan.inputs().stream(), formerInputs.stream()).toList();
   }
 
-  /** Those of the plan, and the retired ones. */
+  /**
+   * Returns the steps of the plan and the retired steps.
+   */
   public List<Plan.Step> everyStep() {
     return Stream.concat(plan.steps().stream(), retired.stream()).toList();
   }
 
   /**
-   * The tasks of a broker, sorted.
-   *
-   * @param queues how many a topic has there; 0 if it is missing
+   * Returns the tasks of a broker, sorted.
+   * @param queues returns a topic's number of queues on that broker, or 0 if the topic does not exist
    */
   public List<TaskName> tasks(String broker, ToIntFunction<String> queues) {
     List<TaskName> tasks = new ArrayList<>();
@@ -152,12 +157,16 @@ public record ApplicationRow(
     return tasks;
   }
 
-  /** The queues with the events that a step hands over, one for each partition. */
+  /**
+   * Returns the internal topic for a step's repartitioned events, which has one queue per partition.
+   */
   public String handOverTopic(String step) {
     return String.join(SEPARATOR, name, step, layout.id());
   }
 
-  /** As it is stored. */
+  /**
+   * Serializes the row for storage.
+   */
   public byte[] bytes() {
     ByteWriter out = new ByteWriter(1024).number(VERSION).text(name);
     layout.write(out);
@@ -165,7 +174,9 @@ public record ApplicationRow(
     return out.list(retired, Plan.Step::write).texts(formerInputs).flag(resetting).toArray();
   }
 
-  /** As it was stored. */
+  /**
+   * Deserializes a stored row.
+   */
   public static ApplicationRow of(byte[] bytes) {
     ByteReader in = new ByteReader(bytes).version(VERSION);
     return new ApplicationRow(

@@ -12,10 +12,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Which member has which of one broker's tasks. The partitions are shared out evenly, and so are
- * the queues of each topic. Nothing is taken from a member that is alive: it gives up what it has
- * too much of when it asks next, between two cycles. It is in memory only; what keeps two owners
- * apart is the epoch in a task's row. Not thread-safe.
+ * Assigns one broker's tasks to members. The partitions are distributed evenly, as are the queues of each topic. Tasks are never revoked from a live member: the member releases its surplus with its next request, between two batches. The assignment is in memory only; the epoch in a task's row is what fences a former owner. Not thread-safe.
  */
 public final class Assignment {
   private final NavigableMap<String, Lease> members = new TreeMap<>();
@@ -25,23 +22,29 @@ public final class Assignment {
 
   private record Lease(long untilMs, BooleanSupplier connected) {}
 
-  /** Begins with a revision that no earlier run of the broker has told. */
+  /**
+   * Starts at a revision that no earlier incarnation of the broker has reported.
+   */
   public Assignment(long firstRevision) {
     revision = firstRevision;
   }
 
-  /** Changes whenever a member may get another answer. */
+  /**
+   * Returns the revision, which changes whenever a member may get a different assignment.
+   */
   public long revision() {
     return revision;
   }
 
-  /** Has all members ask again. */
+  /**
+   * Increments the revision, so that all members request their tasks again.
+   */
   public void touch() {
     revision++;
   }
 
   /**
-   * Says which tasks there are, and lets members go that are silent or have lost their connection.
+   * Updates the set of tasks, and removes the members whose lease has expired or whose connection has closed.
    */
   public void update(List<TaskName> now, long nowMs) {
     if (!tasks.equals(now)) {
@@ -56,7 +59,9 @@ public final class Assignment {
     }
   }
 
-  /** Renews the lease of a member; does nothing for others. */
+  /**
+   * Renews a member's lease. Does nothing for a non-member.
+   */
   public void stay(String member, long untilMs, BooleanSupplier connected) {
     members.replace(member, new Lease(untilMs, connected));
   }
@@ -68,11 +73,13 @@ public final class Assignment {
     }
   }
 
-  /** Lets a member join or stay, and gives it its share as far as that is free. */
+  /**
+   * Adds or renews a member, and assigns it its share of the tasks as far as they are free.
+   */
   public List<TaskName> share(String member, long untilMs, BooleanSupplier connected) {
     if (members.size() >= StreamLimits.MEMBERS && !members.containsKey(member)) {
       throw new StreamRefusal(
-          "an application has at most " + StreamLimits.MEMBERS + " instances", "Stop some.");
+          "an application has at most " + StreamLimits.MEMBERS + " instances", "Stop some instances.");
     }
     if (members.put(member, new Lease(untilMs, connected)) == null) {
       touch();
@@ -80,7 +87,7 @@ public final class Assignment {
     Map<String, List<TaskName>> kinds = new LinkedHashMap<>();
     tasks.forEach(it -> kinds.computeIfAbsent(it.topic(), topic -> new ArrayList<>()).add(it));
     List<TaskName> mine = new ArrayList<>();
-    // What does not divide goes to the next members in turn, not to the first ones each time.
+    // Remainders rotate across the members instead of always going to the first members.
     int place = members.headMap(member).size();
     for (List<TaskName> kind : kinds.values()) {
       int rest = kind.size() % members.size();
@@ -107,12 +114,16 @@ public final class Assignment {
     return mine;
   }
 
-  /** Sorted. */
+  /**
+   * Returns the tasks, sorted.
+   */
   public List<TaskName> tasks() {
     return tasks;
   }
 
-  /** Sorted. */
+  /**
+   * Returns the members, sorted.
+   */
   public List<String> members() {
     return List.copyOf(members.keySet());
   }

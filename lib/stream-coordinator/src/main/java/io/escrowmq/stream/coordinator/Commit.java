@@ -5,22 +5,29 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * All that some tasks of one broker did in a cycle.
- *
- * @param id of the {@link Layout}
- * @param outputs in the order in which they are to be stored
+ * The results of one batch of some of a broker's tasks.
+ * @param id the id of the {@link Layout}
+ * @param outputs the messages, in the order in which they must be stored
  */
 public record Commit(
     String application, String id, List<Task> tasks, List<Output> outputs, List<Letter> letters) {
-  /** The row of a task is required, and written. */
+  /**
+   * Each task's row takes one precondition and one write.
+   */
   public static final int CHANGES_PER_TASK = 2;
 
-  /** What became of a commit. */
+  /**
+   * The outcome of a commit.
+   */
   public enum Verdict {
     APPLIED,
-    /** It was applied before; nothing changed. */
+    /**
+     * The commit had already been applied. Nothing changed.
+     */
     REPEATED,
-    /** A task has another owner, or is elsewhere than this commit says; nothing changed. */
+    /**
+     * A task has a different owner, or a different commit number than this commit expects. Nothing changed.
+     */
     FENCED;
 
     public byte[] bytes() {
@@ -33,10 +40,9 @@ public record Commit(
   }
 
   /**
-   * What one task did.
-   *
-   * @param row as it is afterwards, with the next commit number
-   * @param changes of its state, each key once
+   * The changes of one task.
+   * @param row the task's row after the commit, with the next commit number
+   * @param changes the changes to the task's state, with each key at most once
    */
   public record Task(TaskRow row, List<Change> changes) {
     public StateSize growth() {
@@ -53,10 +59,8 @@ public record Commit(
   }
 
   /**
-   * A row of state.
-   *
-   * @param bytesBefore the length of the value that it had, or {@link #ABSENT}: so the broker knows
-   *     how much state there is without reading every row that is written
+   * A change of one state row.
+   * @param bytesBefore the length of the previous value, or {@link #ABSENT}, which lets the broker track the state size without reading every row that is written
    */
   @SuppressWarnings("ArrayRecordComponent")
   public record Change(byte[] key, boolean deletes, byte[] value, int bytesBefore) {
@@ -73,12 +77,11 @@ public record Commit(
   }
 
   /**
-   * A message.
-   *
-   * @param name a topic, or the step that hands it over
-   * @param queue the partition; for a topic any number, which is the same for the same queue
-   * @param key its ordering key; empty for none
-   * @param timeMs its event time, which it keeps as the time of its birth
+   * An output message.
+   * @param name a topic, or a repartition step
+   * @param queue the partition; for a topic any number, where equal numbers select the same queue
+   * @param key the ordering key, or empty for none
+   * @param timeMs the event time, which becomes the message's born time
    */
   @SuppressWarnings("ArrayRecordComponent")
   public record Output(
@@ -94,12 +97,11 @@ public record Commit(
   }
 
   /**
-   * A dead letter: a copy of a message on this broker, or an event that was handed over.
-   *
-   * @param source the task that read the message which caused it
-   * @param offset of that message
-   * @param route empty for a copy; else by which the event finds its step and key again
-   * @param body empty for a copy
+   * A dead letter: either a copy of a message on this broker, or a repartitioned event.
+   * @param source the task that read the message that caused the failure
+   * @param offset the offset of that message
+   * @param route empty for a copy; otherwise the route from which the event recovers its step and key
+   * @param body the event's value; empty for a copy
    */
   @SuppressWarnings("ArrayRecordComponent")
   public record Letter(TaskName source, long offset, String route, byte[] body, String cause) {
@@ -137,7 +139,9 @@ public record Commit(
         in.list(Letter::read));
   }
 
-  /** As {@link StreamLimits#COMMIT_CHANGES} counts them. */
+  /**
+   * Returns the number of changes, as counted for {@link StreamLimits#COMMIT_CHANGES}.
+   */
   public int changes() {
     return outputs.size()
         + letters.size()

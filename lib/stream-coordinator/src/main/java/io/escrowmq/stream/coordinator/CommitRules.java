@@ -5,18 +5,18 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** When a commit is applied. Stateless. */
+/**
+ * The rules that decide whether a commit is applied. Stateless.
+ */
 public final class CommitRules {
   private static final String USE_THE_LIBRARY =
-      "Use a release of escrowmq-streams that fits the server.";
+      "Use a release of escrowmq-streams that is compatible with the server.";
 
   private CommitRules() {}
 
   /**
-   * Compares a commit with what is stored. The epoch keeps out an instance that was paused while
-   * its task moved; the commit number keeps a request that comes twice from counting twice.
-   *
-   * @param stored the rows of its tasks; the verdict holds only while they are unchanged
+   * Compares a commit with the stored task rows. The epoch fences an instance that was paused while its task moved, and the commit number prevents a duplicate request from being applied twice.
+   * @param stored the rows of the commit's tasks; the result is valid only while they are unchanged
    */
   public static Commit.Verdict judge(Commit commit, Map<TaskName, TaskRow> stored) {
     boolean follows = true;
@@ -37,9 +37,8 @@ public final class CommitRules {
   }
 
   /**
-   * Refuses what is too large, or none of the application's business.
-   *
-   * @throws StreamRefusal which says what
+   * Rejects a commit that is too large, or that writes outside the application's own state and outputs.
+   * @throws StreamRefusal with the reason
    */
   public static void check(Commit commit, ApplicationRow application, int mostChanges) {
     if (commit.tasks().isEmpty()
@@ -75,7 +74,9 @@ public final class CommitRules {
     return number >= 0 && number < application.layout().partitions();
   }
 
-  /** The bytes of its changes. */
+  /**
+   * Validates a task's changes and returns their size in bytes.
+   */
   private static long checked(Commit.Task task) {
     TaskName name = task.row().name();
     within("the row of a task has %s bytes", task.row().bytes().length, TaskRow.MOST_BYTES);

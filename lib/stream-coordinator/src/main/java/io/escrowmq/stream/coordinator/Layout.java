@@ -5,14 +5,15 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * Where an application's keys are; fixed at its first start.
- *
- * @param id 8 hexadecimal digits that tell it from an application of this name that was reset
- * @param homes names of brokers, which have the partitions in turns
- * @param complete true once all of them have known it: one that does not has lost something
+ * The placement of an application's partitions, fixed at its first start.
+ * @param id 8 hexadecimal digits that distinguish the application from an earlier application of the same name that was reset
+ * @param homes the names of the brokers, to which partitions are assigned round-robin
+ * @param complete true once all those brokers have stored the layout; a broker that lacks it afterwards has lost data
  */
 public record Layout(String id, List<String> homes, int partitions, boolean complete) {
-  /** Of every application that this release starts. */
+  /**
+   * The partition count of every application that this release starts.
+   */
   public static final int PARTITIONS = 32;
 
   static final int MOST_PARTITIONS = 256;

@@ -5,20 +5,20 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.Optional;
 
 /**
- * Asks for the layout of an application.
- *
- * @param definition what is to be stored, unless another layout is; empty only looks
+ * Requests the layout of an application.
+ * @param definition the definition to store unless a different layout is stored; empty for a read-only query
  */
 public record Open(String application, Optional<Definition> definition) {
-  /** What an instance runs, and where. */
+  /**
+   * The plan that an instance runs, and its layout.
+   */
   public record Definition(Layout layout, Plan plan) {}
 
   /**
-   * What the broker has then.
-   *
-   * @param broker its own name, whichever of its names was asked
-   * @param mostBodyBytes of a message
-   * @param mostChanges of a commit
+   * The broker's state after the request.
+   * @param broker the broker's own name, regardless of the name by which it was addressed
+   * @param mostBodyBytes the maximum size of a message body
+   * @param mostChanges the maximum number of changes in a commit
    */
   public record Answer(String broker, Optional<Layout> layout, int mostBodyBytes, int mostChanges) {
     public byte[] bytes() {

@@ -5,8 +5,7 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * Consecutive events of a queue, as the bytes in which they travel: a backlog of objects would keep
- * the collector busy. Immutable.
+ * Consecutive events of a queue in their wire encoding, because a backlog of objects would burden the garbage collector. Immutable.
  */
 public final class PackedEvents {
 
@@ -14,7 +13,9 @@ public final class PackedEvents {
 
   private final byte[] bytes;
 
-  /** Where each event ends. */
+  /**
+   * The end position of each event.
+   */
   private final int[] ends;
 
   /** Packs events one by one. Not thread-safe. */
@@ -23,7 +24,9 @@ public final class PackedEvents {
     private final int[] ends;
     private int count;
 
-    /** For exactly so many events. */
+    /**
+     * Creates a packer for exactly the given number of events.
+     */
     public Packer(int events, int expectedBytes) {
       out = new ByteWriter(expectedBytes);
       ends = new int[events];
@@ -50,7 +53,9 @@ public final class PackedEvents {
     return packer.pack();
   }
 
-  /** The events of all, one after the other. */
+  /**
+   * Concatenates the events of all parts.
+   */
   public static PackedEvents join(List<PackedEvents> parts) {
     if (parts.size() == 1) {
       return parts.get(0);
@@ -73,18 +78,24 @@ public final class PackedEvents {
     return ends.length;
   }
 
-  /** What they take of the heap, and at most of an answer. */
+  /**
+   * Returns the heap size of the events, which is also an upper bound on their size in a response.
+   */
   public int sizeBytes() {
     return bytes.length + Integer.BYTES * ends.length;
   }
 
-  /** A new object each time. */
+  /**
+   * Decodes an event. Each call creates a new object.
+   */
   public ReadEvents.Event get(int index) {
     int from = index == 0 ? 0 : ends[index - 1];
     return ReadEvents.Event.read(new ByteReader(bytes, from, ends[index]));
   }
 
-  /** The length of each, then the bytes of all. */
+  /**
+   * Writes the length of each event, then the bytes of all events.
+   */
   void write(ByteWriter out) {
     out.number(ends.length);
     for (int i = 0; i < ends.length; i++) {

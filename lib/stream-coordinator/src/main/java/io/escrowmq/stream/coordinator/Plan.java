@@ -7,13 +7,12 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
- * What a broker needs to know of a topology.
- *
- * @param inputs topics that it reads; its retry topic too, if it makes dead letters
- * @param outputs topics to which it sends
- * @param steps those that have a name
- * @param description for people
- * @param drawing the same in Mermaid's language
+ * The information about a topology that a broker needs.
+ * @param inputs the topics that the topology reads, including its retry topic if it produces dead letters
+ * @param outputs the topics to which it sends
+ * @param steps the named steps
+ * @param description a human-readable description
+ * @param drawing the same description as a Mermaid diagram
  */
 public record Plan(
     List<String> inputs,
@@ -21,17 +20,20 @@ public record Plan(
     List<Step> steps,
     String description,
     String drawing) {
-  /** Most inputs, outputs and steps, each. */
+  /**
+   * The maximum number of inputs, of outputs, and of steps.
+   */
   public static final int MOST = 100;
 
-  /** Of applications and steps. */
+  /**
+   * The pattern for the names of applications and steps.
+   */
   public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,48}");
 
   /**
-   * A step with a name.
-   *
-   * @param meaning says how its state is to be read, and must never change
-   * @param handsOver true if it sends events to the partitions of their keys
+   * A named step.
+   * @param meaning the state signature, which describes how the step's state is interpreted and must never change
+   * @param handsOver whether the step sends events to the partitions of their keys
    */
   public record Step(String name, String meaning, boolean handsOver) {
     void write(ByteWriter out) {
@@ -43,12 +45,16 @@ public record Plan(
     }
   }
 
-  /** The names of the steps that hand events over. */
+  /**
+   * Returns the names of the repartition steps.
+   */
   public List<String> handOvers() {
     return steps.stream().filter(Step::handsOver).map(Step::name).toList();
   }
 
-  /** The same for equal plans. */
+  /**
+   * Returns a checksum that is the same for equal plans.
+   */
   public long version() {
     ByteWriter out = new ByteWriter(1024);
     write(out);

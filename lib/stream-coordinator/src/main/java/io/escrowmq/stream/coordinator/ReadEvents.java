@@ -5,12 +5,11 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * Reads queues of one broker.
- *
- * @param id of the {@link Layout}
- * @param waitMs how long to wait while there is nothing, and the revision is the same
- * @param revision the last one that the broker told
- * @param withTasks true to hear how far the broker's tasks are
+ * A request to read queues of one broker.
+ * @param id the id of the {@link Layout}
+ * @param waitMs how long to wait while there are no events and the revision is unchanged
+ * @param revision the last revision that the broker reported
+ * @param withTasks whether the response should include the progress of the broker's tasks
  */
 public record ReadEvents(
     String application,
@@ -19,21 +18,24 @@ public record ReadEvents(
     long revision,
     boolean withTasks,
     List<Cursor> cursors) {
-  /** Beyond it, an answer gets no further message. */
+  /**
+   * Once a response has reached this size, no further message is added.
+   */
   public static final int MOST_BYTES = 10 << 20;
 
-  /** The same in messages. */
+  /**
+   * The maximum number of messages in a response.
+   */
   public static final int MOST_EVENTS = 65_536;
 
   private static final int MOST_WAIT_MS = 10_000;
 
   /**
-   * A place in a queue.
-   *
-   * @param name a topic, or the step that hands over
-   * @param committed how far its task has committed: for lag and retention only
-   * @param mostEvents 0 only asks for the bounds
-   * @param mostBytes a first message is given even if it has more
+   * A position in a queue.
+   * @param name a topic, or a repartition step
+   * @param committed the task's committed offset, used only for lag and retention
+   * @param mostEvents the maximum number of events; 0 requests only the bounds
+   * @param mostBytes the maximum size; the first message is returned even if it is larger
    */
   public record Cursor(
       String name,
@@ -55,11 +57,10 @@ public record ReadEvents(
   }
 
   /**
-   * What a stream needs of a message.
-   *
-   * @param systemFlag says whether the body is compressed
-   * @param key its ordering key; empty if it has none
-   * @param route in a retry topic: the topic that it came from, or a {@link Commit.Letter#route}
+   * The fields of a message that a stream needs.
+   * @param systemFlag indicates whether the body is compressed
+   * @param key the ordering key, or empty if there is none
+   * @param route for a message in a retry topic, its original topic or a {@link Commit.Letter#route}
    */
   @SuppressWarnings("ArrayRecordComponent")
   public record Event(
@@ -77,27 +78,24 @@ public record ReadEvents(
   }
 
   /**
-   * What a cursor found.
-   *
+   * The result for one cursor.
    * @param first the lowest offset that the queue still has
-   * @param end its next offset, looked up after the tasks: whatever they committed lies before it
-   * @param events consecutive, from the cursor on
+   * @param end the queue's next offset, read after the tasks' progress, so that everything they had committed lies before it
+   * @param events consecutive events, starting at the cursor
    */
   public record Page(long first, long end, PackedEvents events) {}
 
   /**
-   * How far a task has committed.
-   *
-   * @param end the next offset of the queue that it reads, looked up after the clock; else 0
+   * The committed progress of a task.
+   * @param end the next offset of the queue that the task reads, read after the clock; 0 for a partition
    */
   public record Standing(TaskName name, TaskRow.Progress progress, long end) {}
 
   /**
-   * The answer.
-   *
+   * The response.
    * @param nowMs the broker's clock, read after the events and before the tasks
-   * @param servingSinceMs before it, nobody could send: that is no silence
-   * @param pages one for each cursor
+   * @param servingSinceMs the time before which no client could send, so that earlier time does not count as idle
+   * @param pages one page per cursor
    */
   public record Answer(
       long nowMs, long servingSinceMs, long revision, List<Page> pages, List<Standing> tasks) {

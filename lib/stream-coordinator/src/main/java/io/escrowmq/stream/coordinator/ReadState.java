@@ -6,29 +6,35 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads rows of an application's state on one broker. The first byte of a key is its partition.
- *
- * @param id of the {@link Layout}
- * @param owned the partitions as their owner last committed them; none for who only looks
+ * A request to read rows of an application's state on one broker. The first byte of a key is its partition.
+ * @param id the id of the {@link Layout}
+ * @param owned the partitions as their owner last committed them; empty for a read-only query
  */
 public record ReadState(String application, String id, List<Take.Held> owned, List<Range> ranges) {
-  /** Most ranges of a request. */
+  /**
+   * The maximum number of ranges in a request.
+   */
   public static final int MOST_RANGES = 4_096;
 
-  /** Most rows of a range. */
+  /**
+   * The maximum number of rows in a range.
+   */
   public static final int MOST_ROWS = 4_096;
 
-  /** Beyond it, an answer gets no further row. */
+  /**
+   * Once a response has reached this size, no further row is added.
+   */
   public static final int MOST_BYTES = 6 << 20;
 
-  /** The same in rows. */
+  /**
+   * The maximum number of rows in a response.
+   */
   public static final int MOST_ANSWERED = 65_536;
 
   /**
-   * Rows whose keys begin with a prefix, in the order of their keys.
-   *
-   * @param after the key behind which to begin; empty for the first
-   * @param most 0 for only the row whose key is the prefix
+   * The rows whose keys begin with a prefix, in key order.
+   * @param after the key after which to start; empty to start at the first row
+   * @param most the maximum number of rows; 0 for only the row whose key equals the prefix
    */
   @SuppressWarnings("ArrayRecordComponent")
   public record Range(byte[] prefix, byte[] after, int most) {
@@ -46,17 +52,14 @@ public record ReadState(String application, String id, List<Take.Held> owned, Li
   public record Row(byte[] key, byte[] value) {}
 
   /**
-   * What a range has.
-   *
-   * @param more true if rows may follow; then it has at least one
+   * The result for one range.
+   * @param more whether more rows may follow, in which case the page has at least one row
    */
   public record Page(List<Row> rows, boolean more) {}
 
   /**
-   * The answer.
-   *
-   * @param pages of the first ranges, at least of one; the others have to be asked again. None if a
-   *     partition is no longer as its owner knows it
+   * The response.
+   * @param pages the pages of the first ranges, at least one; the remaining ranges must be requested again. Empty if a partition no longer matches its owner's view
    */
   public record Answer(List<Page> pages) {
 
@@ -79,9 +82,8 @@ public record ReadState(String application, String id, List<Take.Held> owned, Li
   }
 
   /**
-   * True if nobody else has written the partitions, and the broker has all that their owner has.
-   *
-   * @param stored the rows of their tasks, read after the state
+   * Whether no other instance has written the partitions, and the broker has everything that their owner has committed.
+   * @param stored the rows of the partitions' tasks, read after the state
    */
   public boolean isOwned(Map<TaskName, TaskRow> stored) {
     return owned.stream()

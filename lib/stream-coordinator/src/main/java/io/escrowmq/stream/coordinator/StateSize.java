@@ -1,9 +1,8 @@
 package io.escrowmq.stream.coordinator;
 
 /**
- * How much state there is, or is added.
- *
- * @param bytes of keys and values
+ * The size of state, or of a change in state.
+ * @param bytes the size of the keys and values
  */
 public record StateSize(long rows, long bytes) {
   public static final StateSize NONE = new StateSize(0, 0);

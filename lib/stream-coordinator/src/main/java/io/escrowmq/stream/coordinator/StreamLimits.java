@@ -1,39 +1,52 @@
 package io.escrowmq.stream.coordinator;
 
 /**
- * What one application may use of one broker.
- *
- * @param stateBytes keys and values of its state
- * @param stateRows rows of its state, timers included
- * @param applications how many a broker keeps
+ * The resources that one application may use on one broker.
+ * @param stateBytes the maximum size of the keys and values of its state
+ * @param stateRows the maximum number of state rows, including timers
+ * @param applications the maximum number of applications on a broker
  */
 public record StreamLimits(long stateBytes, long stateRows, int applications) {
   public static final StreamLimits DEFAULT = new StreamLimits(2L << 30, 20_000_000, 100);
 
-  /** Messages and rows of state in one commit, and two for each task. */
+  /**
+   * The maximum number of changes in one commit: messages, state rows, and two for each task.
+   */
   public static final int COMMIT_CHANGES = 4_000;
 
   /**
-   * The same where the store takes large batches; they let a commit merge more changes of a key.
+   * The same limit for a store that accepts large batches, which let a commit merge more changes of a key.
    */
   public static final int LARGE_COMMIT_CHANGES = 32_000;
 
-  /** What a message counts for, besides its body and key: what the broker adds to it. */
+  /**
+   * The size that a message counts for in addition to its body and key, covering the data that the broker adds.
+   */
   public static final int MESSAGE_BYTES = 384;
 
-  /** Their bodies, keys and values. */
+  /**
+   * The maximum size of the bodies, keys and values in one commit.
+   */
   public static final int COMMIT_BYTES = 8 << 20;
 
-  /** The value of one row of state. */
+  /**
+   * The maximum size of a state row's value.
+   */
   public static final int VALUE_BYTES = 256 << 10;
 
-  /** Its key: what the application calls a key, and what the library adds. */
+  /**
+   * The maximum size of a state row's key: the application's key plus the parts that the library adds.
+   */
   public static final int ROW_KEY_BYTES = 900;
 
-  /** Queues of all inputs on one broker. */
+  /**
+   * The maximum number of queues of all inputs on one broker.
+   */
   public static final int SOURCE_TASKS = 1_024;
 
-  /** Instances of one application. */
+  /**
+   * The maximum number of instances of one application.
+   */
   public static final int MEMBERS = 1_024;
 
   public StreamLimits {
@@ -43,9 +56,8 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
   }
 
   /**
-   * Refuses to let state grow beyond a limit. It may always shrink.
-   *
-   * @param now of all tasks on the broker
+   * Rejects growth of the state beyond a limit. Shrinking is always allowed.
+   * @param now the current size of the state of all the application's tasks on the broker
    */
   public void check(String application, StateSize now, StateSize growth) {
     if (growth.rows() > 0 && now.rows() + growth.rows() > stateRows) {

@@ -1,16 +1,17 @@
 package io.escrowmq.stream.coordinator;
 
-/** A request goes against a rule; nothing was changed. */
+/**
+ * Thrown when a request violates a rule. Nothing was changed.
+ */
 public final class StreamRefusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final String remedy;
 
   /**
-   * A refusal.
-   *
-   * @param what is wrong, without a full stop
-   * @param remedy what to do
+   * Creates a refusal.
+   * @param what the problem, without a full stop
+   * @param remedy the action that resolves the problem
    */
   public StreamRefusal(String what, String remedy) {
     super(what);

@@ -3,8 +3,7 @@ package io.escrowmq.stream.coordinator;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What an instance asks of one broker. Each request has the name of the application, which is also
- * its consumer group, and may be repeated. No method blocks.
+ * The requests that an instance sends to one broker. Each request carries the name of the application, which is also its consumer group, and is safe to retry. No method blocks.
  */
 public interface StreamRequests {
   int TAKE_TASKS = 30_005;
@@ -13,18 +12,28 @@ public interface StreamRequests {
   int READ_EVENTS = 30_008;
   int OPEN_STREAMS = 30_009;
 
-  /** Looks at an application, or makes it known. */
+  /**
+   * Queries or registers an application.
+   */
   CompletionStage<Open.Answer> open(Open request);
 
-  /** Joins, stays or leaves, and learns which tasks are the member's. */
+  /**
+   * Joins, renews the lease or leaves, and returns the member's tasks.
+   */
   CompletionStage<Take.Answer> take(Take request);
 
-  /** Reads several queues, and waits while all of them have nothing. */
+  /**
+   * Reads several queues, and waits while none of them has events.
+   */
   CompletionStage<ReadEvents.Answer> events(ReadEvents request);
 
-  /** Reads what was committed. */
+  /**
+   * Reads committed state.
+   */
   CompletionStage<ReadState.Answer> state(ReadState request);
 
-  /** Writes results, state and positions of several tasks, all or nothing. */
+  /**
+   * Atomically writes the results, state and positions of several tasks.
+   */
   CompletionStage<Commit.Verdict> commit(Commit request);
 }

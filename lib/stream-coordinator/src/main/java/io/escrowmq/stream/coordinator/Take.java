@@ -5,12 +5,11 @@ import io.escrowmq.codec.ByteWriter;
 import java.util.List;
 
 /**
- * What a member wants about its tasks on one broker.
- *
- * @param id of the {@link Layout}
- * @param version of the member's {@link Plan}; who has another one than the broker gets no task
- * @param leaseMs after so long without a word the member has left
- * @param held what it has in memory; nothing of that is uncommitted
+ * A member's request concerning its tasks on one broker.
+ * @param id the id of the {@link Layout}
+ * @param version the version of the member's {@link Plan}; a member whose version differs from the broker's gets no tasks
+ * @param leaseMs the time without a request after which the member is removed
+ * @param held the tasks that the member has in memory, none of which has uncommitted changes
  */
 public record Take(
     String application,
@@ -20,17 +19,25 @@ public record Take(
     Wish wish,
     int leaseMs,
     List<Held> held) {
-  /** What is wanted. */
+  /**
+   * The requested operation.
+   */
   public enum Wish {
-    /** Gives up tasks beyond the member's share, and takes free ones up to it. */
+    /**
+     * Releases the tasks beyond the member's share, and acquires free tasks up to that share.
+     */
     SHARE,
     /** Only renews the lease. */
     STAY,
-    /** Gives up all. */
+    /**
+     * Releases all tasks.
+     */
     LEAVE
   }
 
-  /** A task as its owner knows it. */
+  /**
+   * A task's epoch and commit number, as its owner knows them.
+   */
   public record Held(TaskName name, long epoch, long commit) {
     public static Held of(TaskRow row) {
       return new Held(row.name(), row.epoch(), row.commit());
@@ -47,10 +54,9 @@ public record Take(
   }
 
   /**
-   * The member's tasks; none unless it has asked for its share.
-   *
-   * @param revision as long as the broker tells this one, asking again changes nothing
-   * @param replaced true if an instance with another topology has started since
+   * The member's tasks, which are empty unless the member requested its share.
+   * @param revision while the broker reports this revision, repeating the request changes nothing
+   * @param replaced whether an instance with a different topology has started since
    */
   public record Answer(long revision, boolean replaced, List<TaskRow> tasks) {
     public byte[] bytes() {

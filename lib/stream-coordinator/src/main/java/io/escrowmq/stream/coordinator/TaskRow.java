@@ -6,13 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that a broker knows of a task, besides its state.
- *
- * @param epoch rises with each new owner
- * @param commit the number of its last commit
- * @param size of its state; counted by the broker
- * @param stop why it is parked, if it is
- * @param skip the {@link Stop#origin} of an event that an operator has given up; else empty
+ * Everything that a broker stores about a task, apart from its state.
+ * @param epoch increases with each new owner
+ * @param commit the number of the task's last commit
+ * @param size the size of the task's state, computed by the broker
+ * @param stop the reason why the task is parked, if it is
+ * @param skip the {@link Stop#origin} of an event that an operator chose to skip; otherwise empty
  */
 public record TaskRow(
     TaskName name,
@@ -23,31 +22,37 @@ public record TaskRow(
     StateSize size,
     Optional<Stop> stop,
     String skip) {
-  /** The name of the only position and the only watermark of a task that reads a topic. */
+  /**
+   * The name of the only position, and of the event-time watermark, of a task that reads a topic.
+   */
   public static final String SOURCE = "";
 
-  /** Beside it where there are tables: until when it has read what has arrived. No event time. */
+  /**
+   * The name of an additional watermark in topologies with tables: the arrival time up to which the task has read. It is not an event time.
+   */
   public static final String ARRIVAL = "(arrival)";
 
-  /** Most bytes of a row. */
+  /**
+   * The maximum size of a row, in bytes.
+   */
   public static final int MOST_BYTES = 64 << 10;
 
   private static final int VERSION = 1;
 
   /**
-   * How far a task is.
-   *
-   * @param positions the next offset by input: {@link #SOURCE}, or {@link #input}; 0 where none is
-   *     named
-   * @param watermarks milliseconds since the epoch, by the name of a step or {@link #SOURCE}
-   * @param activeMs when the last event that gave it a time was stored, or when the task was made
+   * The progress of a task.
+   * @param positions the next offset by input, {@link #SOURCE} or {@link #input}; 0 for an input that is not listed
+   * @param watermarks the watermarks in milliseconds since the epoch, by step name or {@link #SOURCE}
+   * @param activeMs the store time of the last event that supplied an event time, or the task's creation time
    */
   public record Progress(Map<String, Long> positions, Map<String, Long> watermarks, long activeMs) {
     public long position(String input) {
       return positions.getOrDefault(input, 0L);
     }
 
-    /** Empty if it has none. */
+    /**
+     * Returns the lowest event-time watermark, or empty if there is none.
+     */
     public Optional<Long> lowestWatermarkMs() {
       return watermarks.entrySet().stream()
           .filter(it -> !it.getKey().equals(ARRIVAL))
@@ -65,31 +70,30 @@ public record TaskRow(
   }
 
   /**
-   * Since the application's first start.
-   *
-   * @param events that it has taken, the late and failed ones too
-   * @param failed skipped, or made dead letters
+   * The counts since the application's first start.
+   * @param events the processed events, including late and failed events
+   * @param failed the events that were skipped or became dead letters
    */
   public record Counts(long events, long late, long failed) {}
 
   /**
-   * Why a task does not go on.
-   *
-   * @param step where it failed
+   * The reason why a task is parked.
+   * @param step the step that failed
    * @param origin the message that caused the event, the timer, or the gap in a queue
-   * @param atMs by the broker's clock
+   * @param atMs when the task was parked, by the clock of the instance
    */
   public record Stop(String step, String origin, String cause, long atMs) {}
 
-  /** The name of a partition's position in what a step handed over on a broker. */
+  /**
+   * Returns the name of a partition's position in a step's repartition queue on a broker.
+   */
   public static String input(String step, String broker) {
     return step + "/" + broker;
   }
 
   /**
-   * A task that has done nothing.
-   *
-   * @param position where it begins to read a topic
+   * Returns the row of a new task.
+   * @param position the offset at which the task starts to read a topic
    */
   public static TaskRow first(TaskName name, long position, long nowMs) {
     Map<String, Long> positions = name.isPartition() ? Map.of() : Map.of(SOURCE, position);
@@ -98,12 +102,16 @@ public record TaskRow(
         name, 0, 0, progress, new Counts(0, 0, 0), StateSize.NONE, Optional.empty(), "");
   }
 
-  /** For a new owner: whatever the former one still commits is refused. */
+  /**
+   * Returns the row for a new owner, which fences any further commit of the former owner.
+   */
   public TaskRow takenOver() {
     return new TaskRow(name, epoch + 1, commit, progress, counts, size, stop, skip);
   }
 
-  /** No longer parked. It has to be taken anew, and then tries the event again or skips it. */
+  /**
+   * Returns the row with the task no longer parked. The task must be acquired again, and then retries or skips the event.
+   */
   public TaskRow resumed(boolean skipping) {
     String origin = stop.filter(it -> skipping).map(Stop::origin).orElse("");
     return new TaskRow(name, epoch + 1, commit, progress, counts, size, Optional.empty(), origin);
@@ -113,14 +121,18 @@ public record TaskRow(
     return new TaskRow(name, epoch, commit, progress, counts, changed, stop, skip);
   }
 
-  /** As it is stored. */
+  /**
+   * Serializes the row for storage.
+   */
   public byte[] bytes() {
     ByteWriter out = new ByteWriter(128).number(VERSION);
     write(out);
     return out.toArray();
   }
 
-  /** As it was stored. */
+  /**
+   * Deserializes a stored row.
+   */
   public static TaskRow of(byte[] bytes) {
     return read(new ByteReader(bytes).version(VERSION));
   }

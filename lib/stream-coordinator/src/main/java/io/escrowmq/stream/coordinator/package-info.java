@@ -1,8 +1,5 @@
 /**
- * What instances of a stream application and brokers share: the five requests with their answers
- * and bytes ({@code docs/formats/streams.md}), the rows that a broker keeps, and the rules for
- * them. Start with {@link io.escrowmq.stream.coordinator.StreamRequests}. Not for applications: it
- * may change with any release.
+ * The types that stream application instances and brokers share: the five requests with their responses and encodings ({@code docs/formats/streams.md}), the rows that a broker stores, and the rules for them. Start at {@link io.escrowmq.stream.coordinator.StreamRequests}. Not for use by applications: this package may change in any release.
  */
 @NullMarked
 package io.escrowmq.stream.coordinator;

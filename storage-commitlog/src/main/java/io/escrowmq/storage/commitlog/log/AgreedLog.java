@@ -8,11 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The log of one member of a replicated store: takes frames and segments that were agreed, at the
- * places they were given. What it has already, from before a restart, it does not write again.
- *
- * <p>A position is that of the log's end after a frame: the header of a new segment is not counted
- * before its first frame comes. One thread.
+ * The log of one member of a replicated store. It writes replicated frames and segments at their assigned positions, and skips data that it already has from before a restart. <p>A position is the end of the log after a frame: the header of a new segment is not counted until the segment has a frame. Confined to one thread.
  */
 public final class AgreedLog {
 
@@ -23,12 +19,9 @@ public final class AgreedLog {
   private final long mostUnsyncedBytes;
 
   /**
-   * A log that goes on where the device's ends.
-   *
-   * @param segmentBytes size that segments are expected to grow to; if it is another, beginning one
-   *     takes longer
-   * @param mostUnsyncedBytes whoever writes more than this before somebody else syncs it waits for
-   *     a sync: a later one would keep the device busy for long
+   * Creates a log that continues at the end of the device's log.
+   * @param segmentBytes the expected maximum segment size; starting a segment of another size takes longer
+   * @param mostUnsyncedBytes a write that leaves more unsynced bytes than this waits for a sync, because a later sync would occupy the device for too long
    */
   public AgreedLog(
       Segments segments,
@@ -43,17 +36,18 @@ public final class AgreedLog {
     this.mostUnsyncedBytes = mostUnsyncedBytes;
   }
 
-  /** Position after the last frame; 0 if there is none. */
+  /**
+   * Returns the position after the last frame; 0 if there is none.
+   */
   public long end() {
     return device.written();
   }
 
   /**
-   * Begins a segment, unless the log has it.
-   *
-   * @param storeId of whoever began it: a log without frames becomes part of that store
-   * @return position of its first frame
-   * @throws StorageException if there is no room for it now: nothing happened
+   * Starts a segment, unless the log already has it.
+   * @param storeId the id of the store that started the segment; a log without frames adopts this id
+   * @return the position of the segment's first frame
+   * @throws StorageException if there is currently no space for the segment; the call then has no effect
    */
   public long begin(long storeId, long base, long capacity) throws IOException {
     if (device.written() == 0 && storeId != segments.storeId()) {
@@ -67,7 +61,8 @@ public final class AgreedLog {
     if (base != device.written()) {
       throw contradiction("a segment of " + capacity + " bytes begins", base);
     }
-    // Prepared for sizes of this member's own settings, or begun by it and never agreed.
+    // Such segments were prepared with this member's own size settings, or were started by this
+    // member and never replicated.
     deleteFrom(base);
     Segment begun = supply.await(base, capacity);
     segments.add(begun);
@@ -76,11 +71,10 @@ public final class AgreedLog {
   }
 
   /**
-   * Verifies frames that end after a position, and decodes them.
-   *
-   * @param frames whole frames, from the buffer's position to its limit
-   * @param position of the first of them
-   * @throws StorageException.Corrupt if one is damaged, or is not of this store and place
+   * Verifies and decodes the frames that end after a position.
+   * @param frames complete frames, from the buffer's position to its limit
+   * @param position the log position of the first frame
+   * @throws StorageException.Corrupt if a frame is damaged, or belongs to another store or position
    */
   public List<Frame> decode(ByteBuffer frames, long position, long after) {
     List<Frame> decoded = new ArrayList<>();
@@ -95,14 +89,14 @@ public final class AgreedLog {
                 Optional.of(at)
                     .filter(_ -> valid)
                     .flatMap(start -> FrameDecoder.decode(view, start, length))
-                    .orElseThrow(() -> contradiction("a damaged frame lies", from)));
+                    .orElseThrow(() -> contradiction("a damaged frame starts", from)));
           }
         });
     return decoded;
   }
 
   /**
-   * Writes frames from a position on, without those that it has, and syncs none; returns its end.
+   * Writes the frames at a position and skips those that the log already has. Syncs only if too many bytes are unsynced. Returns the position after the frames.
    */
   public long write(ByteBuffer frames, long position) throws IOException {
     long written = device.written();
@@ -120,7 +114,7 @@ public final class AgreedLog {
             });
     if (end > written) {
       if (segments.endBefore(first[0]) != written) {
-        throw contradiction("a frame lies", first[0]);
+        throw contradiction("a frame starts", first[0]);
       }
       Segment segment =
           segments.at(position).orElseThrow(() -> contradiction("no segment has room", position));
@@ -132,13 +126,17 @@ public final class AgreedLog {
     return end;
   }
 
-  /** Has the next segment prepared: for a member that does not itself decide when it begins. */
+  /**
+   * Prepares the next segment in the background, for a member that does not itself decide when segments start.
+   */
   public void foresee() {
     long end = device.written();
     segments.at(end - 1).filter(_ -> end > 0).ifPresent(active -> next.filled(active, end));
   }
 
-  /** Hears of each frame of a buffer. */
+  /**
+   * Visits each frame of a buffer.
+   */
   @FunctionalInterface
   private interface Visitor {
     void frame(int at, long position, int length);
@@ -156,7 +154,7 @@ public final class AgreedLog {
               : FrameDecoder.claimedLength(view, at, end, segments.storeId());
       int bytes = length > 0 && FrameDecoder.isPad(view, at) ? FrameLayout.ALIGNMENT : length;
       if (bytes <= 0 || bytes > available) {
-        throw contradiction("no frame of this store lies", end);
+        throw contradiction("no frame of this store starts", end);
       }
       visitor.frame(at, end, length);
       at += bytes;
@@ -175,7 +173,7 @@ public final class AgreedLog {
 
   private StorageException.Corrupt contradiction(String what, long position) {
     return new StorageException.Corrupt(
-        "what was agreed does not fit this log, which ends at %s: %s at position %s"
+        "the replicated data does not fit this log, which ends at %s: %s at position %s"
             .formatted(device.written(), what, position));
   }
 }

@@ -7,20 +7,32 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** How full the file system is, and what that forbids. Thread-safe. */
+/**
+ * Tracks how full the file system is, and which writes that level forbids. Thread-safe.
+ */
 public final class DiskPressure {
 
-  /** Percentages of the file system in use from which something happens. */
+  /**
+   * The thresholds, as percentages of the file system in use.
+   */
   public record Limits(int expirePercent, int refuseSegmentPercent, int readOnlyPercent) {}
 
-  /** What the last sample means. */
+  /**
+   * The level of disk use.
+   */
   public enum Level {
     NORMAL,
-    /** Expire early. */
+    /**
+     * Retention deletes segments early.
+     */
     HIGH,
-    /** No messages; decisions and other small things may have new segments. */
+    /**
+     * Messages are rejected; new segments may still be created for decisions and other small writes.
+     */
     NO_MESSAGES,
-    /** No new segments either. */
+    /**
+     * No new segments are created either.
+     */
     NO_SEGMENTS
   }
 
@@ -44,7 +56,9 @@ public final class DiskPressure {
     return use;
   }
 
-  /** What the last sample means. */
+  /**
+   * Returns the level of the last sample.
+   */
   public Level level() {
     int used = use.percent();
     if (used >= limits.readOnlyPercent()) {
@@ -56,7 +70,9 @@ public final class DiskPressure {
     return used >= limits.expirePercent() ? Level.HIGH : Level.NORMAL;
   }
 
-  /** Why messages are refused right now, if they are. */
+  /**
+   * Returns the reason why messages are currently rejected, if they are.
+   */
   public Optional<StorageException> refusal() {
     return switch (level()) {
       case NORMAL, HIGH -> Optional.empty();
@@ -65,7 +81,9 @@ public final class DiskPressure {
     };
   }
 
-  /** Why messages are refused while a checkpoint waits for room. */
+  /**
+   * Returns the error for messages that are rejected while a checkpoint waits for space.
+   */
   public StorageException noCheckpoint() {
     DiskUse last = use;
     return last.full("has no room for a checkpoint, " + last.usableBytes() + " bytes");
@@ -94,7 +112,7 @@ public final class DiskPressure {
     }
     return StorageException.retriable(
         "cannot create a segment in " + directory + ": " + failure.getMessage(),
-        "Check the device and the directory's permissions; creating it is tried again.",
+        "Check the device and the directory's permissions; the creation will be retried.",
         failure);
   }
 }

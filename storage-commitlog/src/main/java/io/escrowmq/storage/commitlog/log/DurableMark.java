@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * A hint beside the log: everything before this position was synced. Written after each sync
- * without a sync of its own, so it is exact after a killed process and merely old after a power
- * cut. It lets recovery tell damage to acknowledged data from a torn tail.
+ * A hint file that records the position up to which the log was synced. It is written after each
+ * sync but not synced itself, so it is exact after a process kill and at worst stale after a power
+ * loss. It lets recovery distinguish damage to acknowledged data from a torn tail.
  *
  * <pre>0 store id  8 position  16 CRC32C of bytes 0 to 16</pre>
  */
@@ -24,10 +24,8 @@ public final class DurableMark implements AutoCloseable {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BYTES);
 
   /**
-   * Opens the file, or creates it. It has its whole size from then on: a mark that needed more room
-   * on a full disk would look like a broken device.
-   *
-   * @param storeId number of the store: a replicated one may take another's while it is empty
+   * Opens or creates the file, at its full size: a mark that had to grow on a full disk would look like a device failure.
+   * @param storeId supplies the store id, since an empty replica may adopt that of another member
    */
   public DurableMark(Disk disk, Path path, LongSupplier storeId) throws IOException {
     this.file = disk.open(path);
@@ -42,14 +40,18 @@ public final class DurableMark implements AutoCloseable {
     }
   }
 
-  /** Writes the mark of a store that nobody has open. */
+  /**
+   * Writes the mark of a store that is not open.
+   */
   public static void create(Path path, long storeId, long position) throws IOException {
     try (DurableMark mark = new DurableMark(Disk.real(), path, () -> storeId)) {
       mark.write(position);
     }
   }
 
-  /** The last position written, or 0 if there is none that can be trusted. */
+  /**
+   * Returns the last position written, or 0 if the file has no valid position.
+   */
   public long read() throws IOException {
     ByteBuffer read = ByteBuffer.allocate(BYTES);
     file.readWhole(read, 0);

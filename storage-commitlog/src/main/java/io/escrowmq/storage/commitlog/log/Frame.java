@@ -3,15 +3,13 @@ package io.escrowmq.storage.commitlog.log;
 import java.util.List;
 
 /**
- * A verified frame as read back from disk. Its ops refer to bytes that are only valid while the
- * scanner stands on it.
- *
- * @param position of its first byte in the log
- * @param length in bytes, padding included
- * @param pad true if it only fills its segment
- * @param durable position that was durable when this frame was decided
- * @param ops its records
- * @param decisions what was decided about each record
+ * A verified frame, as read from disk. Its ops refer to bytes that are valid only while the scanner is at this frame.
+ * @param position the log position of the first byte
+ * @param length the length in bytes, including padding
+ * @param pad whether the frame only fills the rest of its segment
+ * @param durable the position that was durable when the frame was decided
+ * @param ops the records
+ * @param decisions the decision for each record
  */
 public record Frame(
     long position,
@@ -26,6 +24,8 @@ public record Frame(
     return position + length;
   }
 
-  /** The sequencer's outcome code for a record, and the offset that it gave, 0 if none. */
+  /**
+   * The sequencer's outcome code for a record, and the assigned queue offset; 0 if none.
+   */
   public record Decision(int outcomeCode, long queueOffset) {}
 }

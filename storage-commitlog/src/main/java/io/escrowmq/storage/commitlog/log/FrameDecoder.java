@@ -21,8 +21,7 @@ final class FrameDecoder {
   private FrameDecoder() {}
 
   /**
-   * The length a frame at this place claims, if its header could be one of this store at this
-   * position; else -1. Reads {@link FrameLayout#DECISIONS} bytes.
+   * Returns the length in the frame header, or -1 if the header cannot belong to this store at this position. Reads {@link FrameLayout#DECISIONS} bytes.
    */
   static int claimedLength(ByteBuffer view, int at, long position, long storeId) {
     if (view.getInt(at) != FrameLayout.MAGIC
@@ -35,7 +34,9 @@ final class FrameDecoder {
     return possible ? length : -1;
   }
 
-  /** True if the header's own checksum is right; the header must lie within the buffer. */
+  /**
+   * Returns whether the header lies within the available bytes and its checksum matches.
+   */
   static boolean headerValid(ByteBuffer view, int at, int available) {
     int end = FrameLayout.recordsAt(view.getShort(at + FrameLayout.COUNT));
     return end >= FrameLayout.DECISIONS
@@ -52,7 +53,9 @@ final class FrameDecoder {
     return view.getLong(at + FrameLayout.DURABLE);
   }
 
-  /** Decodes a frame whose header was found valid; empty if one of its records is damaged. */
+  /**
+   * Decodes a frame with a valid header. Returns empty if a record is damaged.
+   */
   static Optional<Frame> decode(ByteBuffer view, int at, int length) {
     int count = view.getShort(at + FrameLayout.COUNT);
     List<Op> ops = new ArrayList<>(count);
@@ -87,7 +90,9 @@ final class FrameDecoder {
     return Optional.of(frame);
   }
 
-  /** The record's length, or -1 if it is damaged. */
+  /**
+   * Returns the record's length, or -1 if the record is damaged.
+   */
   static int validRecord(ByteBuffer view, int frameAt, int recordAt, int frameLength) {
     int at = frameAt + recordAt;
     if (recordAt + FrameLayout.RECORD_FIELDS > frameLength) {
@@ -220,7 +225,9 @@ final class FrameDecoder {
     return new Op.Hold(recordAt, entry, body, IndexKeys.of(queue.topic(), message));
   }
 
-  /** The queue of a record that ends with a topic. */
+  /**
+   * Decodes the queue of a record that ends with a topic name.
+   */
   private static QueueId queue(ByteBuffer view, int at, int length) {
     int topicAt = FrameLayout.RECORD_FIELDS + Long.BYTES;
     String topic = bytes(view, at + topicAt, length - topicAt).asUtf8();

@@ -14,18 +14,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes the records of a batch into claimed memory, on the caller's thread. What the sequencer
- * decides is left open. Not thread-safe; one per frame.
- *
+ * Encodes the records of a batch into claimed memory, on the caller's thread. The fields that the sequencer decides are left unset. Not thread-safe; one instance per frame.
  * @param target a view that only this encoder uses
- * @param frameAt where the frame starts in it
+ * @param frameAt the start of the frame in the view
  */
 public record FrameEncoder(ByteBuffer target, int frameAt) {
-  /** Bytes of a frame that says what all members forget. */
+  /**
+   * The size of a frame with an expiry record.
+   */
   public static final int EXPIRED_FRAME_BYTES =
       FrameLayout.aligned(FrameLayout.recordsAt(1) + RecordType.EXPIRED.fixedBytes());
 
-  /** Encodes every stored mutation; the ops are in their order. */
+  /**
+   * Encodes every mutation that has a record, and returns the ops in the same order.
+   */
   public List<Op> encode(FramePlan plan) {
     frame(plan.frameBytes(), plan.records());
     List<Op> ops = new ArrayList<>(plan.records());
@@ -38,7 +40,9 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     return ops;
   }
 
-  /** Encodes a cleaner's record, which must be the only one of its frame. */
+  /**
+   * Encodes a record that moves a body, which must be the only record of its frame.
+   */
   public List<Op> encodeMove(Op move, Message body) {
     int recordAt = FrameLayout.recordsAt(1);
     int length = RecordType.MOVE_HELD.fixedBytes() + body.size();
@@ -68,7 +72,9 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     return List.of(op);
   }
 
-  /** Encodes what all members forget, the only record of its frame. */
+  /**
+   * Encodes the expiry record that all members apply, as the only record of its frame.
+   */
   public List<Op> encodeExpired(long boundary, long firstTimeMs, long decisionsBeforeMs) {
     int recordAt = FrameLayout.recordsAt(1);
     int at = frameAt + recordAt;
@@ -190,7 +196,9 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     return new Op.Put(recordAt, put.table(), put.key(), put.value());
   }
 
-  /** A record about a queue and one of its offsets. */
+  /**
+   * Encodes a record with a queue and an offset.
+   */
   private void queue(RecordType type, QueueId queue, long offset, int at, int length) {
     byte[] topic = queue.topic().getBytes(UTF_8);
     header(at, length, type, queue.queue());

@@ -1,7 +1,7 @@
 package io.escrowmq.storage.commitlog.log;
 
 /**
- * Where things are in a frame and in its records. Big-endian. The drawing is in {@code
+ * The offsets of the fields in a frame and in its records. Big-endian. The diagram is in {@code
  * docs/formats/commitlog.md}.
  *
  * <pre>
@@ -44,10 +44,14 @@ public final class FrameLayout {
   /** A frame of records. */
   static final int TYPE_BATCH = 1;
 
-  /** Nothing up to the end of the segment. */
+  /**
+   * A padding frame, which extends to the end of the segment.
+   */
   static final int TYPE_PAD = 2;
 
-  /** Largest frame that a batch within the SPI's limits can need. */
+  /**
+   * The maximum size of a frame for a batch within the SPI's limits.
+   */
   public static final int MAX_FRAME_BYTES = 24 * 1024 * 1024;
 
   private static final int OFFSET_BITS = 56;

@@ -9,8 +9,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import java.util.List;
 
 /**
- * Where each record of a batch goes in its frame, computed before space is claimed, so that nothing
- * can fail afterwards. Checks the limits of the SPI. Immutable.
+ * The layout of a batch's records in its frame. It is computed before space is claimed, so that encoding cannot fail afterwards. Checks the limits of the SPI. Immutable.
  */
 public final class FramePlan {
 
@@ -24,9 +23,8 @@ public final class FramePlan {
 
   /**
    * Plans a batch.
-   *
-   * @throws StorageException.TooLarge if a size is over its limit
-   * @throws IllegalArgumentException if a mutation contradicts itself or names an impossible table
+   * @throws StorageException.TooLarge if a size exceeds its limit
+   * @throws IllegalArgumentException if a mutation is inconsistent or names an invalid table
    */
   public FramePlan(WriteBatch batch) {
     mutations = batch.mutations();
@@ -56,12 +54,16 @@ public final class FramePlan {
     return mutations;
   }
 
-  /** Bytes of the frame, a multiple of the alignment. */
+  /**
+   * Returns the size of the frame, a multiple of the alignment.
+   */
   public int frameBytes() {
     return FrameLayout.aligned(usedBytes);
   }
 
-  /** Number of records: mutations that are not preconditions. */
+  /**
+   * Returns the number of records, that is, of mutations that are not preconditions.
+   */
   public int records() {
     return records;
   }
@@ -78,7 +80,9 @@ public final class FramePlan {
     return lengths[mutation];
   }
 
-  /** True for a mutation that only asks and leaves no record. */
+  /**
+   * Returns whether the mutation is a precondition, which has no record.
+   */
   public static boolean isPrecondition(Mutation mutation) {
     return mutation instanceof Mutation.Require
         || mutation instanceof Mutation.RequireHeld

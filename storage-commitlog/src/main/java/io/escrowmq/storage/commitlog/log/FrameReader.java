@@ -5,20 +5,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Reads whole frames as they lie in the log, for somebody who lacks them. Thread-safe. */
+/**
+ * Reads complete frames in their stored form, for a member that lacks them. Thread-safe.
+ */
 public record FrameReader(Segments segments) {
   /**
-   * Frames as they lie in their segment, and the log position after them. There are none if the
-   * wanted position is before the first.
+   * Consecutive frames of one segment in their stored form, and the log position after them. There are no frames if the requested position is before the first.
    */
   public record Extent(Segment segment, ByteBuffer bytes, long end) {}
 
   /**
    * Reads at least one frame.
-   *
    * @param from the end of a frame, or the first frame of a segment
-   * @param limit end of the log
-   * @param wantedBytes about how many bytes are wanted
+   * @param limit the end of the log
+   * @param wantedBytes the approximate number of bytes to read
    * @return empty if this part of the log was deleted
    */
   public Optional<Extent> read(long from, long limit, int wantedBytes) throws IOException {
@@ -43,7 +43,9 @@ public record FrameReader(Segments segments) {
     return Optional.of(whole(segment.get(), bytes, at));
   }
 
-  /** Leaves out a frame that was not read to its end. */
+  /**
+   * Drops a trailing frame that was not read completely.
+   */
   private Extent whole(Segment segment, byte[] bytes, long from) {
     ByteBuffer frames = ByteBuffer.wrap(bytes);
     long position = from;

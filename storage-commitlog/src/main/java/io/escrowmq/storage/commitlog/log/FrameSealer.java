@@ -4,16 +4,19 @@ import io.escrowmq.spi.storage.MessageFormat;
 import java.nio.ByteBuffer;
 
 /**
- * Writes into a store's frames what the sequencer decided, by a view of their memory that is this
- * sealer's alone. Used by the sequencer's thread only.
+ * Writes the sequencer's decisions into frames, through a view of their memory that only this sealer uses. Sequencer thread only.
  */
 public record FrameSealer(ByteBuffer frame, long storeId) {
-  /** A sealer of the same store for frames in other memory. */
+  /**
+   * Returns a sealer of the same store for frames in another buffer.
+   */
   public FrameSealer over(ByteBuffer otherMemory) {
     return new FrameSealer(otherMemory, storeId);
   }
 
-  /** The decision about one record. */
+  /**
+   * Records the decision for one record.
+   */
   public void decide(int frameAt, int index, int outcomeCode, long queueOffset) {
     frame.putLong(
         frameAt + FrameLayout.DECISIONS + index * FrameLayout.DECISION_BYTES,
@@ -28,7 +31,9 @@ public record FrameSealer(ByteBuffer frame, long storeId) {
     frame.putLong(message + MessageFormat.storeTimeAt(flags), storeTimeMs);
   }
 
-  /** Stamps a release, whether it took effect or not, and seals it. */
+  /**
+   * Stamps a release record, whether or not it took effect, and writes its checksum.
+   */
   public void stampRelease(int recordAt, long queueUid, long queueOffset) {
     int fields = recordAt + FrameLayout.RECORD_FIELDS;
     frame.putLong(fields + 2 * Long.BYTES, queueUid);
@@ -38,7 +43,9 @@ public record FrameSealer(ByteBuffer frame, long storeId) {
         Records.crc(frame, recordAt, RecordType.RELEASE.fixedBytes(), RecordType.RELEASE));
   }
 
-  /** Completes a frame: after this it is ready for the disk. */
+  /**
+   * Completes the frame header, after which the frame can be written to disk.
+   */
   public void seal(int frameAt, int records, long position, long storeTimeMs, long durable) {
     frame.putLong(frameAt + FrameLayout.POSITION, position);
     frame.putLong(frameAt + FrameLayout.STORE_TIME, storeTimeMs);
@@ -49,7 +56,9 @@ public record FrameSealer(ByteBuffer frame, long storeId) {
     frame.putInt(frameAt + FrameLayout.CRC, crc);
   }
 
-  /** Writes a frame that means: nothing more in this segment. Only its header is written. */
+  /**
+   * Encodes a padding frame, which marks the rest of the segment as unused. Only its header is written.
+   */
   public void pad(int frameAt, int lengthBytes, long position, long storeTimeMs) {
     frame.putInt(frameAt, FrameLayout.MAGIC);
     frame.putInt(frameAt + FrameLayout.LENGTH, lengthBytes);

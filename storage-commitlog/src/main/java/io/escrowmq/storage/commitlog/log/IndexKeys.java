@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The 64-bit hashes a message is found by. Hits are verified against the message. Immutable. */
+/**
+ * The 64-bit hashes under which a message is indexed. Hits are verified against the message. Immutable.
+ */
 public final class IndexKeys {
 
   public static final IndexKeys NONE = new IndexKeys(new long[0]);
@@ -21,7 +23,9 @@ public final class IndexKeys {
     this.hashes = hashes;
   }
 
-  /** The hashes of the message's keys and unique id. */
+  /**
+   * Returns the hashes of the message's keys and unique id.
+   */
   public static IndexKeys of(String topic, Message message) {
     String properties = message.propertiesText();
     Optional<String> id = MessageProperties.find(properties, MessageProperties.UNIQUE_KEY);
@@ -34,7 +38,9 @@ public final class IndexKeys {
         : OptionalLong.of(hash(topic, Field.UNIQUE_ID, id.get()));
   }
 
-  /** The hashes of the keys among the properties, and that one. */
+  /**
+   * Returns the hashes of the keys in the properties, plus the given hash of the id.
+   */
   static IndexKeys of(String topic, String properties, OptionalLong ofId) {
     Optional<String> words = MessageProperties.find(properties, MessageProperties.KEYS);
     if (words.isEmpty()) {
@@ -58,12 +64,16 @@ public final class IndexKeys {
     return new IndexKeys(Arrays.copyOf(hashes, count));
   }
 
-  /** Hashes as {@link #hash(String, Field, String)} gave them. Takes ownership of the array. */
+  /**
+   * Wraps hashes computed by {@link #hash(String, Field, String)}. Takes ownership of the array.
+   */
   public static IndexKeys wrap(long[] hashes) {
     return hashes.length == 0 ? NONE : new IndexKeys(hashes);
   }
 
-  /** The hash of one value. Stored: never change. */
+  /**
+   * Returns the hash of one value. The hash is persisted and must never change.
+   */
   public static long hash(String topic, Field field, String value) {
     return hash(mix(SEED, topic, 0, topic.length()), field, value, 0, value.length());
   }

@@ -12,9 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The beginning of a log, up to a position, as the log of another store: finished segments are
- * links, the last one is copied as far as it goes. Nobody may delete segments meanwhile; appends go
- * on.
+ * Copies a log up to a position, as the log of another store. Complete segments are hard-linked, and the last segment is copied up to the position. No segment may be deleted meanwhile; appends may continue.
  */
 public record LogCopy(Segments segments, DiskPressure pressure) {
 
@@ -22,11 +20,10 @@ public record LogCopy(Segments segments, DiskPressure pressure) {
 
   /**
    * Writes the files.
-   *
-   * @param end of a frame; everything before it is on the device
-   * @param directory of the segments, created if missing
-   * @return the links
-   * @throws StorageException.Full if the disk has no room for a segment
+   * @param end the end of a frame; the log must be durable up to it
+   * @param directory the segment directory, which is created if missing
+   * @return the paths of the linked segments
+   * @throws StorageException.Full if the disk has no space for a segment
    */
   public Set<Path> write(long end, Path directory) throws IOException {
     Files.createDirectories(directory);
@@ -58,7 +55,7 @@ public record LogCopy(Segments segments, DiskPressure pressure) {
         at += chunk.flip().limit();
         write(channel, chunk);
       }
-      // Everything up to the last byte reads as zeros, and takes no room.
+      // Extends the file sparsely: the gap up to the last byte reads as zeros and takes no space.
       channel.position(segment.end() - segment.base() - 1);
       write(channel, ByteBuffer.allocate(1));
     } finally {

@@ -12,9 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log as this machine's device has it: what is written, and what is synced. A failed write or
- * sync is final: nothing after the last good sync is ever called durable. One thread writes;
- * everything else is thread-safe.
+ * Tracks the written and the synced position of the log on the local device. A failed write or sync is permanent: nothing after the last successful sync is ever reported as durable. One thread writes; all other methods are thread-safe.
  */
 public final class LogDevice {
 
@@ -30,8 +28,7 @@ public final class LogDevice {
   private volatile @Nullable StorageException failure;
 
   /**
-   * A device that has the log up to its end, all of it durable. After each failure {@code
-   * onFailure} runs on the thread that met it.
+   * Creates a device whose log is durable up to the given end. After each failure, {@code onFailure} runs on the thread that encountered the failure.
    */
   public LogDevice(DurableMark mark, long end, Runnable onFailure) {
     this.mark = mark;
@@ -40,12 +37,16 @@ public final class LogDevice {
     this.durable = end;
   }
 
-  /** Everything before this position is in the page cache. */
+  /**
+   * Returns the position up to which the log is in the page cache.
+   */
   public long written() {
     return written;
   }
 
-  /** Everything before this position is on the device. */
+  /**
+   * Returns the position up to which the log is synced.
+   */
   public long durable() {
     return durable;
   }
@@ -54,12 +55,16 @@ public final class LogDevice {
     return syncs.get();
   }
 
-  /** Why nothing can be written any more, if so. */
+  /**
+   * Returns the failure that prevents further writes, if any.
+   */
   public Optional<StorageException> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /** Syncs what is written now, on the caller's thread. */
+  /**
+   * Syncs all written data, on the caller's thread.
+   */
   public void force() {
     try {
       forceWritten();
@@ -68,13 +73,15 @@ public final class LogDevice {
     }
   }
 
-  /** Stops for good: the store is read-only from now on. */
+  /**
+   * Fails the device permanently, which makes the store read-only.
+   */
   public void fail(Throwable cause) {
     if (failure == null) {
       StorageException met = failureOf(cause);
       failure = met;
       LOG.error(
-          "the store is read-only now, {} bytes of log are safe: {} {}",
+          "the store is read-only now, {} bytes of log are durable: {} {}",
           durable,
           met.getMessage(),
           met.remedy(),
@@ -83,13 +90,15 @@ public final class LogDevice {
     onFailure.run();
   }
 
-  /** What a failure means for whoever waits for an answer. */
+  /**
+   * Converts a failure to the fatal exception that waiting callers receive.
+   */
   public static StorageException failureOf(Throwable cause) {
     return cause instanceof StorageException known && known.kind() == StorageException.Kind.FATAL
         ? known
         : StorageException.fatal(
             "writing to the store failed: " + cause.getMessage(),
-            "Check the device; then restart the server, which reads back what is on it.",
+            "Check the device; then restart the server, which recovers the data on it.",
             cause);
   }
 

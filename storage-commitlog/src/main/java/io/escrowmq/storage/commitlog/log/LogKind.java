@@ -1,10 +1,16 @@
 package io.escrowmq.storage.commitlog.log;
 
-/** Who decides what is in a log. */
+/**
+ * Whether a log belongs to a single node or is replicated.
+ */
 public enum LogKind {
-  /** One node. */
+  /**
+   * The log of a single node.
+   */
   SINGLE(1),
-  /** The members of a replicated store. */
+  /**
+   * The log of a member of a replicated store.
+   */
   REPLICATED(2);
 
   private final int version;
@@ -13,13 +19,15 @@ public enum LogKind {
     this.version = version;
   }
 
-  /** Version of the segments' headers: who knows only the other kind refuses them. */
+  /**
+   * Returns the format version in the segment headers, so that a server that knows only the other kind rejects the segments.
+   */
   int version() {
     return version;
   }
 
   /**
-   * Whether such a log may have segments of the other kind: a replicated one may begin with them.
+   * Returns whether a log of this kind may contain segments of the given kind. A replicated log may begin with the segments of a single node.
    */
   boolean opens(LogKind segment) {
     return this == REPLICATED || segment == SINGLE;

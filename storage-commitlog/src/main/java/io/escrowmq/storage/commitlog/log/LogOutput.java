@@ -4,53 +4,65 @@ import io.escrowmq.spi.storage.StorageException;
 import java.util.Optional;
 
 /**
- * Where sealed frames go, and how far they have got. {@link #submit} and {@link #wake} are the
- * sequencer's; everything else is thread-safe and cheap.
+ * Receives sealed frames and reports their progress. Only the sequencer calls {@link #submit} and {@link #wake}; all other methods are thread-safe and cheap.
  */
 public interface LogOutput extends AutoCloseable {
 
   /**
-   * Hands over the next piece of the log. The sequencer calls {@link #wake} after the last piece it
-   * has for now: what belongs together goes out together.
+   * Submits the next log chunk. The sequencer calls {@link #wake} after the last chunk of a round, so that the chunks are written as one group.
    */
   void submit(LogWriter.Piece piece);
 
-  /** Sends what was handed over on its way. */
+  /**
+   * Starts processing the submitted chunks.
+   */
   void wake();
 
   /**
-   * True while whoever takes the pieces is about to wake the sequencer anyway. Who has something
-   * new for the sequencer need not do so then.
+   * Returns whether the output is about to wake the sequencer anyway, in which case a submitter of new batches need not wake it.
    */
   boolean isBusy();
 
-  /** Everything before this position is written, so that a kill of the server does not undo it. */
+  /**
+   * Returns the position up to which the log is written, and so survives a kill of the server.
+   */
   long written();
 
-  /** Everything before this position is as safe as this output can make it. */
+  /**
+   * Returns the position up to which the log has the highest durability that this output provides.
+   */
   long durable();
 
   /**
-   * What a frame may say of the log before it: at every reader of the frame, what lies before this
-   * position was synced.
+   * Returns the position that a frame may record as durable: wherever the frame is read, the log before this position has been synced.
    */
   long provenDurable();
 
-  /** Why nothing can be written now, if so. */
+  /**
+   * Returns the reason why writes are currently rejected, if they are.
+   */
   Optional<StorageException> refusal();
 
-  /** The same for who may write during one leadership only; epoch 0 is for whoever leads. */
+  /**
+   * Like {@link #refusal()}, for a write that is valid only in the given leader epoch; 0 means any epoch.
+   */
   default Optional<StorageException> refusal(long epoch) {
     return refusal();
   }
 
-  /** Why nothing that was handed over will ever be written, if so. */
+  /**
+   * Returns the failure that prevents the submitted chunks from ever being written, if any.
+   */
   Optional<StorageException> failure();
 
-  /** Why somebody else may have written to the log, so that the views are out of date, if so. */
+  /**
+   * Returns an error if another member may have written to the log, so that the views may be stale.
+   */
   Optional<StorageException> doubt();
 
-  /** Finishes what was handed over, as far as it can, and stops. */
+  /**
+   * Finishes the submitted chunks as far as possible, and stops.
+   */
   @Override
   void close();
 }

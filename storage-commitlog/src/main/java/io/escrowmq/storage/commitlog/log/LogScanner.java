@@ -6,12 +6,16 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads frames back in order, verifying each. Reads files in large pieces. Not thread-safe. */
+/**
+ * Reads frames in order and verifies each. Reads the files in large blocks. Not thread-safe.
+ */
 public final class LogScanner {
 
   private static final int CHUNK_BYTES = 4 * 1024 * 1024;
 
-  /** Hears each good frame; its bytes start at the offset while the call lasts. */
+  /**
+   * Receives each valid frame, whose bytes are valid only during the call.
+   */
   @FunctionalInterface
   public interface FrameHandler {
     void frame(Frame frame);
@@ -23,19 +27,23 @@ public final class LogScanner {
   private int bufferLength;
   private long position;
 
-  /** A scanner that begins at the position, which must be the start of a frame or the log's end. */
+  /**
+   * Creates a scanner at the position, which must be the start of a frame or the end of the log.
+   */
   public LogScanner(Segments segments, long from) {
     this.segments = segments;
     this.position = from;
   }
 
-  /** Where the scan stands: the end of the last good frame. */
+  /**
+   * Returns the scan position, which is the end of the last valid frame.
+   */
   public long position() {
     return position;
   }
 
   /**
-   * Hands over frames until one ends at or after the limit; false if a good one is missing before.
+   * Passes frames to the handler until one ends at or after the limit. Returns false if a valid frame is missing before the limit.
    */
   public boolean scan(long limit, FrameHandler handler) throws IOException {
     while (position < limit) {
@@ -58,12 +66,13 @@ public final class LogScanner {
   }
 
   /**
-   * Whether there are more than zeros beyond the last good frame, up to the end of the files, and
-   * the highest position that a later valid frame says was durable.
+   * Describes the data after the last valid frame: whether it contains non-zero bytes, and the highest position that a later valid frame header records as durable.
    */
   public record Remainder(boolean damaged, long provenDurable) {}
 
-  /** Looks at everything after the last good frame. */
+  /**
+   * Inspects all data after the last valid frame.
+   */
   public Remainder remainder() throws IOException {
     boolean damaged = false;
     long proven = 0;
@@ -86,7 +95,9 @@ public final class LogScanner {
     return new Remainder(damaged, proven);
   }
 
-  /** Overwrites whatever is not zero after the last good frame, durably. */
+  /**
+   * Overwrites all non-zero data after the last valid frame with zeros, and syncs.
+   */
   public void cut() throws IOException {
     ByteBuffer zeros = ByteBuffer.allocateDirect(CHUNK_BYTES);
     for (Segment segment : segments.all()) {
@@ -107,8 +118,7 @@ public final class LogScanner {
   }
 
   /**
-   * Writes the frames from a position to the last good one again, as they are, and syncs them: what
-   * was read back may exist in memory only, and after a failed sync the system may think it clean.
+   * Rewrites the frames from a position to the last valid frame unchanged, and syncs them. The data that was read may exist only in the page cache, and after a failed sync the operating system may consider those pages clean.
    */
   public void rewrite(long from) throws IOException {
     for (Segment segment : segments.all()) {
@@ -126,7 +136,9 @@ public final class LogScanner {
     }
   }
 
-  /** The damage at the scan's position, as an error that names it. */
+  /**
+   * Returns an error that describes the damage at the scan position.
+   */
   public StorageException.Corrupt damage() {
     String file = segments.at(position).map(found -> found.path().toString()).orElse("the log");
     long base = segments.at(position).map(Segment::base).orElse(0L);
@@ -153,7 +165,9 @@ public final class LogScanner {
         : Optional.empty();
   }
 
-  /** Makes the bytes available and says where they are in the buffer. */
+  /**
+   * Loads the bytes if necessary, and returns their index in the buffer.
+   */
   private int ensure(Segment segment, long at, int length) throws IOException {
     boolean loaded = at >= bufferFrom && at + length <= bufferFrom + bufferLength;
     if (!loaded) {
@@ -200,7 +214,9 @@ public final class LogScanner {
         : 0;
   }
 
-  /** The first frame at or after a segment's start, or null if it has none. */
+  /**
+   * Returns the first frame of a segment, or null if there is none.
+   */
   public static @Nullable Frame firstFrame(Segments segments, Segment segment) throws IOException {
     if (!segment.acquire()) {
       return null;

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Where the next frame goes: hands out positions and moves on to the next segment. Sequencer only.
+ * Assigns log positions to frames, and rolls to the next segment. Sequencer only.
  */
 public final class LogTail {
 
@@ -16,7 +16,9 @@ public final class LogTail {
   private Segment active;
   private long position;
 
-  /** A tail at the end of the log, whose segments grow to this size. */
+  /**
+   * Creates a tail at the end of the log, whose segments grow up to the given size.
+   */
   public LogTail(Segments segments, SegmentSupply supply, long position, long segmentBytes) {
     this.segments = segments;
     this.supply = supply;
@@ -29,21 +31,24 @@ public final class LogTail {
     return active;
   }
 
-  /** The position of the next frame, once there is room for it. */
+  /**
+   * Returns the position of the next frame, provided that the frame fits.
+   */
   public long position() {
     return position;
   }
 
-  /** True if the frame fits into the active segment. */
+  /**
+   * Returns whether the frame fits into the active segment.
+   */
   public boolean hasRoom(long frameBytes) {
     return position + frameBytes <= active.end();
   }
 
   /**
-   * Moves to the next segment if it is prepared and big enough; begins to prepare it if not.
-   *
-   * @param pad hears the header that must be written at the end of the segment left behind
-   * @return false if it is not ready yet
+   * Rolls to the next segment if that is prepared and large enough; otherwise starts preparing it.
+   * @param pad receives the padding frame that must be written at the end of the old segment
+   * @return false if the next segment is not ready yet
    */
   public boolean roll(int frameBytes, long storeTimeMs, PadHandler pad) throws IOException {
     long capacity = next.capacityAfter(active, frameBytes);
@@ -69,19 +74,25 @@ public final class LogTail {
     return true;
   }
 
-  /** Hears about the last frame of a segment. */
+  /**
+   * Receives the padding frame that ends a segment.
+   */
   @FunctionalInterface
   public interface PadHandler {
     void pad(Segment segment, long position, ByteBuffer frame);
   }
 
-  /** Takes the frame's room. The next segment is prepared as this one fills. */
+  /**
+   * Advances past a frame. The next segment is prepared while the active one fills.
+   */
   public void advance(int frameBytes) {
     position += frameBytes;
     next.filled(active, position);
   }
 
-  /** Why there is no next segment, if preparing it failed. */
+  /**
+   * Returns the failure to prepare the next segment, if any.
+   */
   public Optional<StorageException> failure() {
     return supply.failure();
   }

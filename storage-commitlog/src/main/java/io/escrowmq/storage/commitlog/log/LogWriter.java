@@ -10,18 +10,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes sealed frames to their segments and syncs them, back to back: whatever arrived during one
- * sync is the next group. One platform thread. A failed write or sync is final: nothing after the
- * last good sync is ever called durable, and the writer stops.
+ * Writes sealed frames to their segments with group commit: all frames that arrive during one sync form the next group. Runs on one platform thread. A failed write or sync is permanent: nothing after the last successful sync is ever reported as durable, and the writer stops.
  */
 public final class LogWriter implements LogOutput, AutoCloseable {
 
   /**
-   * A contiguous piece of the log.
-   *
-   * @param external bytes outside the ring, or null for ring memory
-   * @param offset of the bytes in that memory
-   * @param ringEnd ring position that is free once this is written
+   * A contiguous chunk of the log to be written.
+   * @param external the buffer outside the ring, or null for ring memory
+   * @param offset the offset of the bytes in that memory
+   * @param ringEnd the ring position up to which space is released once the chunk is written
    */
   public record Piece(
       Segment segment,
@@ -32,7 +29,9 @@ public final class LogWriter implements LogOutput, AutoCloseable {
       long ringEnd,
       boolean sync) {
 
-    /** Log position after it: a frame that fills its segment is shorter than its room. */
+    /**
+     * Returns the log position after the chunk. A padding frame covers more of the log than its own length.
+     */
     public long end() {
       boolean pad = external != null && length > 0 && FrameDecoder.isPad(external, offset);
       return pad ? segment.end() : position + length;
@@ -64,8 +63,7 @@ public final class LogWriter implements LogOutput, AutoCloseable {
   private volatile boolean busy;
 
   /**
-   * A writer that is not started yet. It writes so many bytes at most before a wanted sync happens,
-   * and calls {@code onProgress} on its thread after each write and sync.
+   * Creates the writer without starting it. The writer syncs on request after at most the given number of bytes, and calls {@code onProgress} on its thread after each write and sync.
    */
   public LogWriter(Ring<?> ring, LogDevice device, int groupBytes, Runnable onProgress) {
     this.ring = ring;
@@ -121,16 +119,16 @@ public final class LogWriter implements LogOutput, AutoCloseable {
   }
 
   /**
-   * True while a group is written and synced. The writer's thread calls {@code onProgress} after
-   * that, so who would only wake the same thread need not: what arrives meanwhile is taken then, at
-   * once. Waking it for each message costs a server under load more than the handover after a sync.
+   * Returns true while a group is being written and synced. The writer calls {@code onProgress} afterwards, so submitters need not wake the engine thread, which then takes all new batches at once. Under load, a wake-up per message costs more than the handover after a sync.
    */
   @Override
   public boolean isBusy() {
     return busy;
   }
 
-  /** Writes and syncs what was handed over, and stops. */
+  /**
+   * Writes and syncs the submitted chunks, and stops.
+   */
   @Override
   public void close() {
     stopping = true;
@@ -166,7 +164,9 @@ public final class LogWriter implements LogOutput, AutoCloseable {
     onProgress.run();
   }
 
-  /** Writes what is waiting, up to the group's size; true if it must be synced. */
+  /**
+   * Writes the queued chunks, up to the group size. Returns whether the group must be synced.
+   */
   private boolean writeGroup() throws IOException {
     boolean sync = false;
     long bytes = 0;

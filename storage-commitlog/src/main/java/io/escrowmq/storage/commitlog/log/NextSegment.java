@@ -1,12 +1,18 @@
 package io.escrowmq.storage.commitlog.log;
 
-/** Has the next segment prepared while one fills. The one thread that appends to the log. */
+/**
+ * Paces the preparation of the next segment while the active segment fills. Confined to the thread that appends to the log.
+ */
 final class NextSegment {
 
-  /** The next segment is told how far it should be so often while one fills. */
+  /**
+   * How many times the target progress of the next segment is updated while one segment fills.
+   */
   private static final int STEPS = 256;
 
-  /** The next segment is begun when this one is a quarter full, and ready before it is full. */
+  /**
+   * Preparation starts when the active segment is a quarter full, and ends before that segment is full.
+   */
   private static final double BEGIN = 0.25;
 
   private static final double READY = 0.8;
@@ -22,12 +28,16 @@ final class NextSegment {
     this.segmentBytes = segmentBytes;
   }
 
-  /** Another segment begins to fill. */
+  /**
+   * Records that a new segment has become active.
+   */
   void begin(long position) {
     nextStep = position;
   }
 
-  /** The active segment is filled up to the position. */
+  /**
+   * Records that the active segment is filled up to the position.
+   */
   void filled(Segment active, long position) {
     if (position >= nextStep) {
       long length = active.end() - active.base();
@@ -40,7 +50,9 @@ final class NextSegment {
     }
   }
 
-  /** Size of the segment after this one if it has to take the frame. */
+  /**
+   * Returns the size of the next segment, which must be able to hold the frame.
+   */
   long capacityAfter(Segment active, int frameBytes) {
     long grown = Math.min(segmentBytes, 2 * (active.end() - active.base()));
     long needed = SegmentHeader.BYTES + (long) frameBytes;

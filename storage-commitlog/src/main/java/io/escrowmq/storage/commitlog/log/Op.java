@@ -8,22 +8,28 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.QueueId;
 
 /**
- * One record of a frame, as the sequencer needs it: encoded by a writer or decoded by recovery.
- * Message bytes stay in the frame. Named as the {@link io.escrowmq.spi.storage.Mutation} that it
- * comes from, if there is one.
+ * One record of a frame in the form that the sequencer needs, either encoded by a writer or decoded by recovery. Message bytes stay in the frame. Each type is named after the corresponding {@link io.escrowmq.spi.storage.Mutation}, if there is one.
  */
 public sealed interface Op {
 
-  /** Stands for the store time of the frame, where a record has none of its own. */
+  /**
+   * Stands for the store time of the frame, in a record that has no time of its own.
+   */
   long OF_FRAME = Long.MIN_VALUE;
 
-  /** Offset of the record in its frame. */
+  /**
+   * Returns the offset of the record in its frame.
+   */
   int recordAt();
 
-  /** Where a message is, counted from the start of its record, and its size. */
+  /**
+   * The offset of a message from the start of its record, and the message size.
+   */
   record Body(int offset, int size) {}
 
-  /** An append ({@link #OF_FRAME} is its store time), or a visible message of another store. */
+  /**
+   * An append, whose store time is {@link #OF_FRAME}, or a visible message restored from another store.
+   */
   record Append(int recordAt, QueueId queue, Body body, IndexKeys keys, long storeTimeMs)
       implements Op {
     public boolean isRestored() {
@@ -31,7 +37,9 @@ public sealed interface Op {
     }
   }
 
-  /** A hold; one of another store has the time at which it was held there. */
+  /**
+   * A hold. A hold restored from another store keeps its original hold time.
+   */
   record Hold(int recordAt, HoldEntry entry, Body body, IndexKeys keys) implements Op {}
 
   record Release(int recordAt, HoldId id) implements Op {}
@@ -51,19 +59,22 @@ public sealed interface Op {
 
   record Decided(int recordAt, HoldId id, HoldStatus status) implements Op {}
 
-  /** The cleaner's: the body of a live hold was copied here from an expiring segment. */
+  /**
+   * Written by the cleaner: the body of a live hold, copied from an expiring segment.
+   */
   record MoveHeld(int recordAt, long fromPosition, HoldId id, Body body) implements Op {}
 
-  /** The cleaner's: the body of a visible message was copied here from an expiring segment. */
+  /**
+   * Written by the cleaner: the body of a visible message, copied from an expiring segment.
+   */
   record MoveVisible(int recordAt, long fromPosition, long queueUid, long queueOffset, Body body)
       implements Op {}
 
   /**
-   * The cleaner's, in replicated logs: all members forget the same.
-   *
-   * @param boundary log position before which nothing is needed any more
-   * @param firstTimeMs store time of the first frame that stays
-   * @param decisionsBeforeMs decisions made before this time may go
+   * Written by the cleaner in replicated logs, so that all members expire the same data.
+   * @param boundary the log position before which no data is needed
+   * @param firstTimeMs the store time of the first remaining frame
+   * @param decisionsBeforeMs decisions made before this time may be deleted
    */
   record Expired(int recordAt, long boundary, long firstTimeMs, long decisionsBeforeMs)
       implements Op {}

@@ -13,20 +13,25 @@ import java.util.function.Predicate;
  * fault on a cold segment blocks the carrier of a virtual thread.
  */
 public record RecordReader(Segments segments) {
-  /** What a record at an address is. */
+  /**
+   * The kind of record at a position.
+   */
   public sealed interface Found {
 
-    /** An appended message, with the stamps it has on disk. */
+    /**
+     * An appended message, with the stamps that it has on disk.
+     */
     record Appended(Message message) implements Found {}
 
-    /** A release that gave this queue offset. */
+    /**
+     * A release that assigned this queue offset.
+     */
     record Released(long queueUid, long queueOffset) implements Found {}
   }
 
   /**
-   * The message of a record, as a writable buffer of its own that starts with the message.
-   *
-   * @param offset of the message in the record
+   * Returns the message of a record, in a new writable buffer that starts with the message.
+   * @param offset the offset of the message in the record
    * @return empty if the segment was deleted
    * @throws StorageException.Corrupt if the checksum does not match
    */
@@ -41,9 +46,8 @@ public record RecordReader(Segments segments) {
   }
 
   /**
-   * Reads many records, each into an array of its length.
-   *
-   * @return how many: the segment of the next one was deleted
+   * Reads many records, each into an array of the record's length.
+   * @return the number of records read; fewer than requested if the segment of the next record was deleted
    * @throws StorageException.Corrupt if a checksum does not match
    */
   public int fill(long[] positions, byte[][] records) {
@@ -65,7 +69,9 @@ public record RecordReader(Segments segments) {
     }
   }
 
-  /** What lies at an address, if it is the address of a message. Any number is allowed. */
+  /**
+   * Returns the record at a position, if that is the position of a message. Any value is allowed.
+   */
   public Optional<Found> at(long position) {
     int length = announcedLength(position, type -> type.isAppend() || type == RecordType.RELEASE);
     if (length < 0) {
@@ -82,7 +88,9 @@ public record RecordReader(Segments segments) {
     return found(view, length);
   }
 
-  /** Where the next record begins, if the one at the address looks like an append. */
+  /**
+   * Returns the position of the next record, if the record at the given position looks like an append.
+   */
   public OptionalLong behindAppend(long position) {
     int length = announcedLength(position, type -> type == RecordType.APPEND);
     return length < 0
@@ -90,7 +98,9 @@ public record RecordReader(Segments segments) {
         : OptionalLong.of(position + FrameLayout.recordAligned(length));
   }
 
-  /** What the header at an address says, unchecked; -1 unless it may be of a wanted record. */
+  /**
+   * Returns the unverified length in the record header at a position, or -1 if the header cannot be of a wanted type.
+   */
   private int announcedLength(long position, Predicate<RecordType> wanted) {
     byte[] header = new byte[FrameLayout.RECORD_FIELDS];
     if (position <= 0 || position % Long.BYTES != 0 || !read(position, header, header.length)) {

@@ -1,6 +1,8 @@
 package io.escrowmq.storage.commitlog.log;
 
-/** What a record of a frame does. The code is stored: never change or reuse one. */
+/**
+ * The type of a record in a frame. The codes are persisted and must never be changed or reused.
+ */
 enum RecordType {
   APPEND(1, 0),
   HOLD(2, 24),
@@ -38,12 +40,16 @@ enum RecordType {
     return code;
   }
 
-  /** Bytes from the start of the record to whatever has no fixed size. */
+  /**
+   * Returns the size of the fixed part of the record.
+   */
   int fixedBytes() {
     return FrameLayout.RECORD_FIELDS + fieldBytes;
   }
 
-  /** True if a queue offset and a position are stamped into the record's message. */
+  /**
+   * Returns whether a queue offset and a position are stamped into the record's message.
+   */
   boolean isAppend() {
     return this == APPEND || this == RESTORED;
   }

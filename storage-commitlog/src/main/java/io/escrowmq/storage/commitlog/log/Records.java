@@ -4,16 +4,16 @@ import io.escrowmq.spi.storage.MessageFormat;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Checksums of records. Stateless. */
+/**
+ * Computes the checksums of records. Stateless.
+ */
 final class Records {
 
   private Records() {}
 
   /**
-   * The checksum that belongs into a record. Fields that the sequencer stamps later are left out:
-   * recovery compares them with what they must be.
-   *
-   * @param view a view of the buffer whose position and limit this may change
+   * Returns the checksum of a record. The fields that the sequencer stamps later are excluded; recovery compares them with their expected values.
+   * @param view a view of the buffer, whose position and limit this method may change
    */
   static int crc(ByteBuffer view, int recordAt, int length, RecordType type) {
     CRC32C crc = new CRC32C();
@@ -35,7 +35,9 @@ final class Records {
     return (int) crc.getValue();
   }
 
-  /** The checksum of a range. */
+  /**
+   * Returns the checksum of a range.
+   */
   static int crc(ByteBuffer view, int from, int to) {
     CRC32C crc = new CRC32C();
     update(crc, view, from, to);

@@ -7,19 +7,14 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Off-heap memory through which frames travel from any number of writers to one reader, in claim
- * order, without locks.
- *
- * <p>A writer claims room, fills it and publishes an entry; the reader takes published entries in
- * order, and gives the room back when its bytes are on disk. An entry's slot is the commit flag:
- * storing it with release order makes the frame's bytes visible to the reader. A claim is a promise
- * to publish: whoever waits in line behind it waits for it.
- *
- * @param <T> what describes a frame
+ * A lock-free off-heap ring buffer that carries frames from any number of writers to one reader, in claim order. <p>A writer claims space, fills it and publishes an entry. The reader takes the published entries in order, and releases the space once the bytes are written. An entry's slot is the commit flag: storing it with release semantics makes the frame's bytes visible to the reader. Every claim must be published, because all later claims wait for it.
+ * @param <T> the descriptor of a frame
  */
 public final class Ring<T> {
 
-  /** Claim result: no room now. */
+  /**
+   * Claim result: the ring is currently full.
+   */
   public static final long NO_ROOM = -1;
 
   /** Claim result: the ring was closed. */
@@ -36,17 +31,17 @@ public final class Ring<T> {
   private long head;
 
   /**
-   * An empty ring. Its memory is free when nobody refers to it any more: memory that can be closed
-   * counts every access, by several threads in one place.
-   *
+   * Creates an empty ring. Its memory is freed by the garbage collector, because a closeable arena counts every access, and several threads would contend on that counter.
    * @param capacityBytes a power of two, 1 MiB to 1 GiB
-   * @param padding the entry that stands for the unused end of the ring
+   * @param padding the entry that marks the unused end of the ring
    */
   public Ring(int capacityBytes, T padding) {
     this(capacityBytes, padding, Arena.ofAuto());
   }
 
-  /** The same in memory of the caller's choice, of which 4 KiB are enough. */
+  /**
+   * Creates an empty ring in the given arena; the capacity may be as small as 4 KiB.
+   */
   public Ring(int capacityBytes, T padding, Arena arena) {
     if (Integer.bitCount(capacityBytes) != 1 || capacityBytes < 1 << 12) {
       throw new IllegalArgumentException("ring size must be a power of two: " + capacityBytes);
@@ -57,14 +52,15 @@ public final class Ring<T> {
     this.slots = new AtomicReferenceArray<>(capacityBytes / FrameLayout.ALIGNMENT);
   }
 
-  /** Largest claim: an eighth of the ring. */
+  /**
+   * Returns the maximum size of a claim, which is an eighth of the ring.
+   */
   public int maxClaimBytes() {
     return capacity / 8;
   }
 
   /**
-   * Claims contiguous room.
-   *
+   * Claims contiguous space.
    * @param bytes a multiple of {@link FrameLayout#ALIGNMENT}, at most {@link #maxClaimBytes()}
    * @return the claim's position, {@link #NO_ROOM} or {@link #CLOSED}
    */
@@ -90,22 +86,30 @@ public final class Ring<T> {
     }
   }
 
-  /** Hands a filled claim to the reader. */
+  /**
+   * Publishes a filled claim to the reader.
+   */
   public void publish(long position, T entry) {
     slots.setRelease(slot(position), entry);
   }
 
-  /** A view of the memory for the caller alone; a position's bytes start at {@link #offset}. */
+  /**
+   * Returns a new view of the memory for the caller; a position's bytes start at {@link #offset}.
+   */
   public ByteBuffer view() {
     return memory.duplicate();
   }
 
-  /** Where a position lies in the memory. */
+  /**
+   * Returns the offset of a position in the memory.
+   */
   public int offset(long position) {
     return (int) (position & capacity - 1);
   }
 
-  /** The next published entry, or null. Padding is skipped. Reader's thread only. */
+  /**
+   * Returns the next published entry, or null. Padding is skipped. Reader thread only.
+   */
   @SuppressWarnings("ReferenceEquality") // there is one padding entry
   public @Nullable T peek() {
     T entry = slots.getAcquire(slot(head));
@@ -117,38 +121,52 @@ public final class Ring<T> {
     return entry;
   }
 
-  /** The position of the entry that {@link #peek()} gave. Reader's thread only. */
+  /**
+   * Returns the position of the entry that {@link #peek()} returned. Reader thread only.
+   */
   public long head() {
     return head;
   }
 
-  /** Moves past the entry that {@link #peek()} gave. Reader's thread only. */
+  /**
+   * Advances past the entry that {@link #peek()} returned. Reader thread only.
+   */
   public void advance(int bytes) {
     slots.setPlain(slot(head), null);
     head += bytes;
   }
 
-  /** Gives the room before the position back to the writers. One thread at a time, rising. */
+  /**
+   * Releases the space before the position to the writers. One thread at a time, with increasing positions.
+   */
   public void release(long position) {
     released.setRelease(position);
   }
 
-  /** Everything before this position was claimed by now; what is claimed later lies behind it. */
+  /**
+   * Returns the position up to which space has been claimed; all later claims lie after it.
+   */
   public long claimed() {
     return tail.get() & ~CLOSED_BIT;
   }
 
-  /** Bytes claimed and not given back. */
+  /**
+   * Returns the number of bytes that are claimed and not yet released.
+   */
   public long usedBytes() {
     return claimed() - released.get();
   }
 
-  /** Refuses further claims; earlier ones may still be published. */
+  /**
+   * Rejects further claims; earlier claims may still be published.
+   */
   public void stopClaims() {
     tail.getAndUpdate(position -> position | CLOSED_BIT);
   }
 
-  /** True once claims are refused and all earlier ones were taken. Reader's thread only. */
+  /**
+   * Returns whether the ring is closed and all claims have been taken. Reader thread only.
+   */
   public boolean isDrained() {
     return tail.get() == (head | CLOSED_BIT);
   }

@@ -15,14 +15,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One preallocated file of the log. Readers hold a reference while they read, so that deletion can
- * never pull memory away under them. Thread-safe for readers; one writer.
+ * One preallocated file of the log. Readers hold a reference while they read, so that deletion cannot unmap memory that is in use. Thread-safe for readers; one writer.
  */
 public final class Segment {
 
   private static final int CACHE_LINE_BYTES = 64;
 
-  /** Further on in a record, the processor fetches ahead by itself. */
+  /**
+   * Beyond this many bytes of a record, the processor prefetches by itself.
+   */
   private static final int LOOKED_AT_BYTES = 512;
 
   private final Path path;
@@ -40,12 +41,16 @@ public final class Segment {
     this.mappable = mappable;
   }
 
-  /** Position of the file's first byte in the log. */
+  /**
+   * Returns the log position of the file's first byte.
+   */
   public long base() {
     return header.base();
   }
 
-  /** Position after the file's last byte. */
+  /**
+   * Returns the log position after the file's last byte.
+   */
   public long end() {
     return header.base() + header.capacity();
   }
@@ -58,17 +63,23 @@ public final class Segment {
     return path;
   }
 
-  /** Number of the store it belongs to. */
+  /**
+   * Returns the id of the store that the segment belongs to.
+   */
   long storeId() {
     return header.storeId();
   }
 
-  /** When it was created, milliseconds since the epoch. */
+  /**
+   * Returns the creation time, in milliseconds since the epoch.
+   */
   public long createdMs() {
     return header.createdMs();
   }
 
-  /** Takes a reference; false if the segment is gone. */
+  /**
+   * Acquires a reference. Returns false if the segment is already closed.
+   */
   boolean acquire() {
     int count;
     do {
@@ -80,24 +91,32 @@ public final class Segment {
     return true;
   }
 
-  /** Gives a reference back; the last one closes the file. */
+  /**
+   * Releases a reference; the last release closes the file.
+   */
   void release() {
     if (references.decrementAndGet() == 0) {
       closeFiles();
     }
   }
 
-  /** Writes at a log position. The writer's thread only. */
+  /**
+   * Writes at a log position. Writer thread only.
+   */
   void write(ByteBuffer source, long position) throws IOException {
     file.write(source, position - base());
   }
 
-  /** Makes everything written durable. */
+  /**
+   * Makes all written data durable.
+   */
   void force() throws IOException {
     file.force();
   }
 
-  /** Reads exactly the wanted bytes. The caller holds a reference. */
+  /**
+   * Reads exactly the requested bytes. The caller holds a reference.
+   */
   void read(long position, byte[] target, int at, int length) throws IOException {
     MemorySegment mapped = mappable ? mapping() : null;
     if (mapped != null) {
@@ -108,11 +127,7 @@ public final class Segment {
   }
 
   /**
-   * Reads some of many pieces. The caller holds a reference.
-   *
-   * <p>The records of a queue lie between those of others, so that each one waits for the memory. A
-   * look at all of them first lets these waits overlap, which saves a quarter of the time for
-   * copying in {@code ./mq bench streams --topology count}.
+   * Reads a range of the given records. The caller holds a reference. <p>The records of a queue are interleaved with those of other queues, so each read misses the CPU cache. Touching all records first lets the misses overlap, which saves a quarter of the copying time in {@code ./mq bench streams --topology count}.
    */
   void read(long[] positions, byte[][] targets, int from, int to) throws IOException {
     MemorySegment mapped = mappable ? mapping() : null;
@@ -126,7 +141,9 @@ public final class Segment {
     }
   }
 
-  /** Reads as many bytes as the buffer has room for through the file, not through a mapping. */
+  /**
+   * Fills the buffer by reading from the file, not from the mapping.
+   */
   void readFully(ByteBuffer target, long position) throws IOException {
     long at = position - base();
     while (target.hasRemaining()) {

@@ -12,15 +12,22 @@ import java.util.Optional;
  * 24 base position  32 capacity bytes  40 created ms
  * </pre>
  *
- * @param storeId random number of the store, the same in all its segments
- * @param base log position of the file's first byte
- * @param capacity length of the file
- * @param createdMs creation time, milliseconds since the epoch
- * @param kind whose format version it has
+ *
+ * @param storeId the random id of the store, the same in all its segments
+ *
+ * @param base the log position of the file's first byte
+ *
+ * @param capacity the length of the file
+ *
+ * @param createdMs the creation time, in milliseconds since the epoch
+ *
+ * @param kind the kind of log, which determines the format version
  */
 record SegmentHeader(long storeId, long base, long capacity, long createdMs, LogKind kind) {
 
-  /** Room for the header; frames begin after it. */
+  /**
+   * The space reserved for the header; frames begin after it.
+   */
   static final int BYTES = 4096;
 
   private static final long MAGIC = 0x454D515345474D54L;
@@ -38,7 +45,9 @@ record SegmentHeader(long storeId, long base, long capacity, long createdMs, Log
     return page;
   }
 
-  /** Empty if the page is no valid header. */
+  /**
+   * Decodes a header. Returns empty if the page is not a valid header.
+   */
   static Optional<SegmentHeader> decode(ByteBuffer page) {
     boolean valid =
         page.limit() >= END

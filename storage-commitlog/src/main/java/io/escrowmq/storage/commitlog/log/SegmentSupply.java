@@ -16,17 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares the next segment in the background, so that the write path never extends a file and
- * never meets a full disk. It writes as much as the log does meanwhile: a whole segment at once
- * would keep the disk from the log's syncs for a second. A failed preparation is tried again until
- * it succeeds. Thread-safe.
+ * Preallocates the next segment in the background, so that the write path never extends a file and never encounters a full disk. Preallocation keeps pace with the log, because writing a whole segment at once would delay the log's syncs for a second. A failed preallocation is retried until it succeeds. Thread-safe.
  */
 public final class SegmentSupply implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSupply.class);
   private static final long RETRY_NANOS = 100_000_000;
 
-  /** Part of a segment that may be missing before there is no time for small steps any more. */
+  /**
+   * The fraction of a segment by which preallocation may lag before it switches to large steps.
+   */
   private static final double BEHIND = 0.05;
 
   private final Segments segments;
@@ -44,7 +43,9 @@ public final class SegmentSupply implements AutoCloseable {
   private boolean busy;
   private boolean closed;
 
-  /** A supply that prepares nothing yet; {@code onChange} runs after each success or failure. */
+  /**
+   * Creates an idle preallocator; {@code onChange} runs after each success or failure.
+   */
   public SegmentSupply(
       Segments segments, TimeSource time, DiskPressure pressure, Runnable onChange) {
     this.segments = segments;
@@ -53,12 +54,16 @@ public final class SegmentSupply implements AutoCloseable {
     this.onChange = onChange;
   }
 
-  /** Creates a segment on the caller's thread: the first one of a store. */
+  /**
+   * Creates the first segment of a store, on the caller's thread.
+   */
   public Segment createNow(long base, long capacity) throws IOException {
     return segments.create(base, capacity, time.nowMs(), _ -> true);
   }
 
-  /** Prepares a segment, unless one is ready; this part of it, 0 to 1, should be there by now. */
+  /**
+   * Prepares a segment, unless one is ready. The given fraction of the segment, 0 to 1, should be allocated by now.
+   */
   public void prepare(long base, long capacity, double part) {
     want(base, part);
     request(base, capacity);
@@ -80,14 +85,15 @@ public final class SegmentSupply implements AutoCloseable {
   }
 
   /**
-   * Takes the prepared segment if it is the wanted one and big enough; another is replaced. Null if
-   * there is none yet: look at {@link #failure()}. It is prepared without a break then.
+   * Takes the prepared segment if it has the right base and is large enough; otherwise replaces it. Returns null if no segment is ready yet, and the segment is then prepared at full speed; see {@link #failure()}.
    */
   public synchronized @Nullable Segment take(long base, long capacity) {
     return take(base, capacity, size -> size >= capacity);
   }
 
-  /** Waits for a segment of exactly this size and takes it. If that fails it may be tried again. */
+  /**
+   * Waits for a segment of exactly this size and takes it. The call may be retried after a failure.
+   */
   synchronized Segment await(long base, long capacity) {
     while (true) {
       Segment taken = take(base, capacity, size -> size == capacity);
@@ -131,7 +137,9 @@ public final class SegmentSupply implements AutoCloseable {
         && fits.test(taken.end() - taken.base());
   }
 
-  /** Why the next segment cannot be prepared, as of the last attempt. */
+  /**
+   * Returns the failure of the last attempt to prepare the next segment, if any.
+   */
   public synchronized Optional<StorageException> failure() {
     return Optional.ofNullable(failure);
   }
@@ -164,7 +172,9 @@ public final class SegmentSupply implements AutoCloseable {
     create(base, capacity);
   }
 
-  /** Tries until it succeeds or the supply is closed. */
+  /**
+   * Retries until the segment is created or the preallocator is closed.
+   */
   private void create(long base, long capacity) {
     while (!isClosed()) {
       StorageException problem;
@@ -181,7 +191,9 @@ public final class SegmentSupply implements AutoCloseable {
     }
   }
 
-  /** Waits until so much of the segment is wanted; true if more is wanted than that. */
+  /**
+   * Waits until this fraction of the segment is due. Returns true if preallocation is lagging.
+   */
   private boolean awaitTurn(double part) throws InterruptedIOException {
     paced.await(() -> isWanted(part) || isClosed());
     if (isClosed()) {
@@ -190,7 +202,9 @@ public final class SegmentSupply implements AutoCloseable {
     return isWanted(part + BEHIND);
   }
 
-  /** After a failure all is wanted at once: only a whole segment shows that there is room again. */
+  /**
+   * After a failure the whole segment is due at once, because only a complete segment proves that there is space again.
+   */
   private synchronized boolean isWanted(double part) {
     return wanted >= part || failure != null;
   }

@@ -23,10 +23,14 @@ public final class Segments implements AutoCloseable {
 
   private static final String SUFFIX = ".seg";
 
-  /** Written at once, and synced if there is time: the log's own syncs wait that long at most. */
+  /**
+   * The size of one write of zeros. Each is synced unless the segment is urgent, which bounds the delay for the log's own syncs.
+   */
   private static final int ZERO_CHUNK_BYTES = 256 * 1024;
 
-  /** Synced at once where the log waits for the segment: a slow disk has few syncs a second. */
+  /**
+   * The bytes per sync while the log is waiting for the segment, because a slow disk manages only a few syncs per second.
+   */
   private static final int HURRIED_BYTES = 8 * 1024 * 1024;
 
   private final Disk disk;
@@ -43,10 +47,8 @@ public final class Segments implements AutoCloseable {
 
   /**
    * Opens the files in the directory.
-   *
    * @throws StorageException.Corrupt if a file is missing, too short or has a damaged header
-   * @throws StorageException.Unavailable if the log is a replicated one, and that is not wanted;
-   *     one may begin with the segments of a single node
+   * @throws StorageException.Unavailable if the log is replicated and a single node's log was requested; a replicated log may begin with the segments of a single node
    */
   public static Segments open(Disk disk, Path directory, LogKind kind) throws IOException {
     Files.createDirectories(directory);
@@ -60,26 +62,30 @@ public final class Segments implements AutoCloseable {
     return segments;
   }
 
-  /** Who decides what is in the log. */
+  /**
+   * Returns whether the log is replicated.
+   */
   public LogKind kind() {
     return kind;
   }
 
-  /** Random number of this store, in every segment and frame. */
+  /**
+   * Returns the random id of this store, which every segment and frame contains.
+   */
   public long storeId() {
     return storeId;
   }
 
-  /** Becomes the log of a store that others have begun. There is no segment. */
+  /**
+   * Adopts the id of a store that other members created. The log must have no segment.
+   */
   void adopt(long newStoreId) {
     storeId = newStoreId;
   }
 
   /**
-   * The position where the log ends after its last frame, without the header of a segment that has
-   * none yet: as the members of a replicated store count.
-   *
-   * @param next where the next frame goes
+   * Returns the end of the log as replicas count it: after the last frame, without the header of a segment that has no frame yet.
+   * @param next the position of the next frame
    */
   public long endBefore(long next) {
     return at(next).filter(segment -> segment.firstFrame() == next).map(Segment::base).orElse(next);
@@ -89,14 +95,15 @@ public final class Segments implements AutoCloseable {
     return byBase.isEmpty();
   }
 
-  /** All segments in position order. */
+  /**
+   * Returns all segments in position order.
+   */
   public Collection<Segment> all() {
     return byBase.values();
   }
 
   /**
-   * Position of the first byte that is still there. A member of a replicated store has no segment
-   * while it replaces the one that it began with; then this is 0.
+   * Returns the position of the first remaining byte. This is 0 while a replica has no segment because it is replacing its initial one.
    */
   public long firstPosition() {
     Map.Entry<Long, Segment> first = byBase.firstEntry();
@@ -116,7 +123,9 @@ public final class Segments implements AutoCloseable {
     return present(byBase.lastEntry(), 0);
   }
 
-  /** The segment that holds the position, if it still exists. */
+  /**
+   * Returns the segment that contains the position, if it still exists.
+   */
   public Optional<Segment> at(long position) {
     Map.Entry<Long, Segment> entry = byBase.floorEntry(position);
     return entry == null || position >= entry.getValue().end()
@@ -124,7 +133,9 @@ public final class Segments implements AutoCloseable {
         : Optional.of(entry.getValue());
   }
 
-  /** Reads bytes of the log; false if the segment was deleted. */
+  /**
+   * Reads bytes of the log. Returns false if the segment was deleted.
+   */
   public boolean read(long position, byte[] target, int at, int length) throws IOException {
     Map.Entry<Long, Segment> entry = byBase.floorEntry(position);
     if (entry == null
@@ -140,7 +151,9 @@ public final class Segments implements AutoCloseable {
     }
   }
 
-  /** Fills each array from its position; tells how many, up to one whose segment was deleted. */
+  /**
+   * Fills each array from its position. Returns the number of arrays filled before one whose segment was deleted.
+   */
   int read(long[] positions, byte[][] targets) throws IOException {
     int done = 0;
     while (done < positions.length) {
@@ -165,14 +178,20 @@ public final class Segments implements AutoCloseable {
     return done;
   }
 
-  /** Lets a segment be created step by step. */
+  /**
+   * Paces the creation of a segment.
+   */
   @FunctionalInterface
   interface Pace {
-    /** Returns when this part, 0 to 1, should be there; true if there is no time to lose. */
+    /**
+     * Blocks until this fraction of the segment, 0 to 1, is due. Returns true if the segment is needed urgently.
+     */
     boolean await(double part) throws IOException;
   }
 
-  /** Creates a segment file full of zeros, durable with its directory entry, but not yet listed. */
+  /**
+   * Creates a zero-filled segment file and syncs it with its directory entry, but does not add it to the log.
+   */
   Segment create(long base, long capacity, long nowMs, Pace pace) throws IOException {
     Path path = pathOf(base);
     SegmentHeader header = new SegmentHeader(storeId, base, capacity, nowMs, kind);
@@ -203,7 +222,9 @@ public final class Segments implements AutoCloseable {
     }
   }
 
-  /** Lists a created segment, which must continue the last one. */
+  /**
+   * Adds a created segment, which must continue the last one.
+   */
   public void add(Segment segment) {
     if (!byBase.isEmpty() && last().end() != segment.base()) {
       throw new IllegalStateException(
@@ -212,7 +233,9 @@ public final class Segments implements AutoCloseable {
     byBase.put(segment.base(), segment);
   }
 
-  /** Deletes a segment; reads under way finish first. */
+  /**
+   * Deletes a segment; reads in progress finish first.
+   */
   public void delete(Segment segment) throws IOException {
     byBase.remove(segment.base());
     segment.release();
@@ -220,7 +243,9 @@ public final class Segments implements AutoCloseable {
     disk.forceDirectory(directory);
   }
 
-  /** Deletes the file of a segment that was created but never listed. */
+  /**
+   * Deletes the file of a segment that was created but never added.
+   */
   void discard(Segment segment) throws IOException {
     segment.release();
     Files.deleteIfExists(segment.path());
@@ -295,7 +320,9 @@ public final class Segments implements AutoCloseable {
     return named ? SegmentHeader.decode(page.flip()).orElse(null) : null;
   }
 
-  /** True if something in the file begins like a frame: then a damaged header is no accident. */
+  /**
+   * Returns whether the file contains the start of a frame, in which case a damaged header is corruption rather than an interrupted creation.
+   */
   private static boolean holdsFrames(DiskFile file) throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(ZERO_CHUNK_BYTES);
     long at = SegmentHeader.BYTES;
@@ -313,7 +340,9 @@ public final class Segments implements AutoCloseable {
     return false;
   }
 
-  /** A server of another language may have named them in its own digits; parsing knows those. */
+  /**
+   * Renames files that a server with another locale named in that locale's digits, which the parser accepts.
+   */
   private void nameInPlainDigits() throws IOException {
     boolean renamed = false;
     for (Path file : listFiles()) {
@@ -341,7 +370,9 @@ public final class Segments implements AutoCloseable {
     return directory.resolve(String.format(Locale.ROOT, "%020d", base) + SUFFIX);
   }
 
-  /** Mapping bypasses the disk of a test, so only real files are mapped. */
+  /**
+   * Memory mapping would bypass a test's simulated disk, so only real files are mapped.
+   */
   private boolean mappable() {
     return disk.equals(Disk.real());
   }

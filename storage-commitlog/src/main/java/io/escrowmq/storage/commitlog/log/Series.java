@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Appends that follow each other in a frame, go to one topic, and have ids that differ in their
- * last two characters only, as the ids of a batch do. The first one is indexed by its id, the
- * second one by the stem of the ids, and the others are found by reading on from there. A row for
- * each took a fifth of the server's time in {@code ./mq bench streams --topology stateless}. One
- * per frame; not thread-safe.
+ * Detects consecutive appends in a frame that go to one topic and whose ids differ only in the last two characters, like the ids of a client batch. The first message is indexed by its id, the second by the common id prefix, and the others are found by scanning from there. An index row per message took a fifth of the server's time in {@code ./mq bench streams --topology stateless}. One instance per frame; not thread-safe.
  */
 public final class Series {
 
-  /** Most messages that one row stands for. Stored: never lower it. */
+  /**
+   * The maximum number of messages that one index row covers. Stored data depends on this value, so never lower it.
+   */
   public static final int MOST = 256;
 
-  /** Shorter ids are names that applications chose, with too few stems. */
+  /**
+   * Shorter ids are chosen by applications and have too few distinct prefixes.
+   */
   private static final int SHORTEST_ID = 32;
 
   private static final int COUNTING_CHARACTERS = 2;
@@ -30,7 +30,9 @@ public final class Series {
 
   Series() {}
 
-  /** The hash of the series that a message with this id may be in. Stored: never change. */
+  /**
+   * Returns the hash of the series that may contain a message with this id. The hash is persisted and must never change.
+   */
   public static OptionalLong hash(String topic, String id) {
     return id.length() < SHORTEST_ID
         ? OptionalLong.empty()
@@ -39,14 +41,18 @@ public final class Series {
                 topic, Field.UNIQUE_ID, id.substring(0, id.length() - COUNTING_CHARACTERS)));
   }
 
-  /** Whether messages with these ids can be in one series. */
+  /**
+   * Returns whether messages with these ids can be in the same series.
+   */
   public static boolean haveOneStem(String id, String other) {
     return id.length() >= SHORTEST_ID
         && id.length() == other.length()
         && id.regionMatches(0, other, 0, id.length() - COUNTING_CHARACTERS);
   }
 
-  /** What the frame's next appended message is indexed by. */
+  /**
+   * Returns the index keys of the frame's next appended message.
+   */
   IndexKeys keysOf(int recordAt, String itsTopic, Message message) {
     String properties = message.propertiesText();
     Optional<String> given = MessageProperties.find(properties, MessageProperties.UNIQUE_KEY);

@@ -2,7 +2,9 @@ package io.escrowmq.storage.commitlog.log;
 
 import java.util.UUID;
 
-/** The one random number of a store: what tells its files from those of another store. */
+/**
+ * Generates the random store id, which distinguishes the files of one store from those of another.
+ */
 final class StoreRandomness {
 
   private StoreRandomness() {}

@@ -1,10 +1,5 @@
 /**
- * The log itself: how a batch becomes a frame of bytes, and how frames travel through the ring into
- * segments on disk and back.
- *
- * <p>Start at {@code FrameLayout} (the bytes), then {@code Ring} and {@code LogWriter} (the way to
- * disk), {@code Segments} (the files) and {@code LogScanner} (the way back after a crash). Nothing
- * here knows what a mutation means.
+ * The log itself: the encoding of a batch as a frame, and the path of frames through the ring into segments on disk and back. <p>Start at {@code FrameLayout} (the format), then read {@link Ring} and {@code LogWriter} (the write path), {@link Segments} (the files) and {@code LogScanner} (reading after a crash). This package does not interpret mutations.
  */
 @NullMarked
 package io.escrowmq.storage.commitlog.log;

@@ -16,21 +16,22 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's output: groups what the sequencer hands over, has each group agreed upon, and counts
- * it as written when it has come back. Whatever arrives while as many as allowed are under way is
- * the next group. Looks are thread-safe; everything else is the engine thread's.
+ * The log output of a leader. It groups the sequencer's frames, proposes each group for replication, and counts a group as written once the group is committed and applied. Frames that arrive while the maximum number of groups is in flight form the next group. Queries are thread-safe; all other methods are confined to the engine thread.
  */
 final class AgreedOutput implements LogOutput {
 
-  /** In place of an epoch: whoever leads. */
+  /**
+   * Matches any leader epoch.
+   */
   static final long ANY = 0;
 
-  /** No epoch of any piece. */
+  /**
+   * A value that is not the epoch of any chunk.
+   */
   private static final long NONE = -1;
 
   /**
-   * Less waits for the group under way: each costs processor time on every member, whatever its
-   * size, and the wait is as long as what the group after it would take.
+   * A smaller group waits for the group in flight. Each group costs CPU time on every member regardless of its size, and the wait is no longer than the next group would take.
    */
   private static final int WORTH_BYTES = 128 << 10;
 
@@ -47,12 +48,13 @@ final class AgreedOutput implements LogOutput {
   private long lost = Long.MAX_VALUE;
 
   /**
-   * A time of leading. {@code onFailure} hears, on the engine's thread, of pieces that were perhaps
-   * not agreed.
+   * One period of leadership. {@code onFailure} is notified, on the engine thread, of chunks that may not have been committed.
    */
   record Leadership(long epoch, Agreement agreement, Executor engine, FailureHandler onFailure) {}
 
-  /** Hears that nothing more is proposed. */
+  /**
+   * Notified that a proposal has failed, so that no more chunks are proposed.
+   */
   @FunctionalInterface
   interface FailureHandler {
     void notAgreed(long epoch);
@@ -66,7 +68,9 @@ final class AgreedOutput implements LogOutput {
     this.agreed = device.written();
   }
 
-  /** Begins to lead at the log's end, with an empty piece. */
+  /**
+   * Starts leading at the end of the log, and proposes an empty chunk.
+   */
   void lead(Leadership begun, long storeId) {
     lastEpoch = begun.epoch();
     noteUnderWay(0);
@@ -77,7 +81,9 @@ final class AgreedOutput implements LogOutput {
     propose(pieces.take());
   }
 
-  /** Proposes nothing more; returns the position after which nothing can still be agreed. */
+  /**
+   * Stops proposing. Returns the position after which no proposal can be committed any more.
+   */
   long leave() {
     leadership = null;
     noteUnderWay(0);
@@ -85,41 +91,55 @@ final class AgreedOutput implements LogOutput {
     return Math.min(lost, proposed);
   }
 
-  /** True while this member proposes. */
+  /**
+   * Returns whether this member is proposing chunks.
+   */
   boolean isLeading() {
     return leadership != null;
   }
 
-  /** Nothing that was proposed from the position on will happen. */
+  /**
+   * Records that no proposal from this position on will take effect.
+   */
   void lose(long position) {
     lost = Math.min(lost, position);
   }
 
-  /** True if the piece was decided here since the process began. */
+  /**
+   * Returns whether this member decided the chunk during its last leadership in this process.
+   */
   boolean isOwn(LogPiece piece) {
     return piece.epoch() == lastEpoch;
   }
 
-  /** True if an entry of this epoch means that nothing of the last time of leading will come. */
+  /**
+   * Returns whether an entry of this epoch proves that no more entries of this member's last leadership will arrive.
+   */
   boolean isEndedBy(long epoch) {
     return lastEpoch != NONE && epoch != lastEpoch;
   }
 
-  /** Nothing of the last time of leading can come any more. */
+  /**
+   * Records that no more entries of this member's last leadership can arrive.
+   */
   void settled() {
     lastEpoch = NONE;
   }
 
-  /** True while something of the last time of leading can come. */
+  /**
+   * Returns whether entries of this member's last leadership can still arrive.
+   */
   boolean isUnsettled() {
     return lastEpoch != NONE;
   }
 
-  /** The log was written up to the position. */
+  /**
+   * Records that the log was written up to the position.
+   */
   void written(long end, boolean own) {
     if (own && end > lost) {
       throw new IllegalStateException(
-          "a piece was agreed up to " + end + ", and refused from " + lost + " on");
+          "a log chunk was committed up to " + end + ", and refused from " + lost + " on");
     }
     agreed = end;
     if (own && underWay > 0) {
@@ -127,7 +147,9 @@ final class AgreedOutput implements LogOutput {
     }
   }
 
-  /** What an agreed piece survives, as far as this member knows. */
+  /**
+   * Returns the failures that a committed chunk survives, as far as this member knows.
+   */
   Set<Mishap> survives() {
     Leadership now = leadership;
     return now == null ? Set.of() : now.agreement().survives();
@@ -171,7 +193,9 @@ final class AgreedOutput implements LogOutput {
     return agreed;
   }
 
-  /** Nothing: another member may have lost what it had not synced, and gets it again. */
+  /**
+   * Returns 0, because another member may have lost its unsynced data, and then receives that data again.
+   */
   @Override
   public long provenDurable() {
     return 0;
@@ -200,12 +224,16 @@ final class AgreedOutput implements LogOutput {
     return current ? Optional.empty() : Optional.of(notLeading());
   }
 
-  /** The same for who looks during one leadership only. */
+  /**
+   * Like {@link #doubt()}, for a read that is valid only in the given leader epoch.
+   */
   Optional<StorageException> doubt(long epoch) {
     return doubt().or(() -> over(epoch));
   }
 
-  /** A member that lost the lead and has it again is another one to those who served clients. */
+  /**
+   * To a broker that served clients, a member that lost and regained the leadership counts as a different leader.
+   */
   private Optional<StorageException> over(long epoch) {
     Leadership now = leadership;
     return epoch == ANY || (now != null && now.epoch() == epoch)
@@ -219,7 +247,9 @@ final class AgreedOutput implements LogOutput {
     leadership = null;
   }
 
-  /** Why a member that does not lead answers nothing. */
+  /**
+   * Returns the error with which a member that is not the leader rejects requests.
+   */
   static StorageException notLeading() {
     return new StorageException.Fenced("this member of the replicated store does not lead");
   }
@@ -251,7 +281,9 @@ final class AgreedOutput implements LogOutput {
             });
   }
 
-  /** Engine thread only; others look. */
+  /**
+   * Engine thread only; other threads only read the count.
+   */
   private void noteUnderWay(int count) {
     underWay = count;
   }

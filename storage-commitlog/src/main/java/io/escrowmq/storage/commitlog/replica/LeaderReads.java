@@ -7,9 +7,7 @@ import java.lang.reflect.Proxy;
 import java.util.Optional;
 
 /**
- * Whether what was read may be answered: only if it was the newest there is. Thread-safe.
- *
- * <p>Stands before the parts of a store as a proxy, so that no read, however new, is forgotten.
+ * Lets a read succeed only if its result cannot be stale. Thread-safe. <p>The components of a store are wrapped in dynamic proxies, so that the check also covers read methods that are added later.
  */
 final class LeaderReads {
 
@@ -17,20 +15,24 @@ final class LeaderReads {
   private final long epoch;
   private volatile boolean closed;
 
-  /** For the leadership of this epoch, or {@link AgreedOutput#ANY} for whoever leads. */
+  /**
+   * Creates the guard for the given leader epoch, or for {@link AgreedOutput#ANY} epoch.
+   */
   LeaderReads(AgreedOutput output, long epoch) {
     this.output = output;
     this.epoch = epoch;
   }
 
-  /** The same part of a store, of which each call is checked before it begins and when it ends. */
+  /**
+   * Returns a proxy of a store component that checks each call before it starts and after it ends.
+   */
   <T> T checked(Class<T> type, T part) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
             (proxy, method, arguments) -> {
-              // Listeners read nothing.
+              // Registering a listener is not a read.
               boolean read = method.getReturnType() != Registration.class;
               try {
                 if (read) {
@@ -61,7 +63,9 @@ final class LeaderReads {
     }
   }
 
-  /** Until now, nobody else can have changed what was read. */
+  /**
+   * Checks that no other member can have changed the data up to this moment.
+   */
   private void checkCurrent() {
     Optional<StorageException> doubt = output.doubt(epoch);
     if (doubt.isPresent()) {

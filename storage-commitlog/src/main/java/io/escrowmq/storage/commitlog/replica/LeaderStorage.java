@@ -32,14 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A leader's store for those who serve clients. Closing it ends their use of the store, not the
- * store. Thread-safe.
+ * The leader's store as the broker that serves clients sees it. Closing this view does not close the underlying store. Thread-safe.
  */
 final class LeaderStorage extends AssembledStorage {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderStorage.class);
 
-  /** Longer than a write can wait for news after the leadership is lost. */
+  /**
+   * Longer than a write can wait for its outcome after the leadership is lost.
+   */
   private static final long CLOSE_PATIENCE_SECONDS = 10;
 
   private final ReplicaEngine engine;
@@ -49,7 +50,9 @@ final class LeaderStorage extends AssembledStorage {
   private final AtomicLong underWay = new AtomicLong();
   private final CompletableFuture<Boolean> idle = new CompletableFuture<>();
 
-  /** For the leadership of this epoch, or {@link AgreedOutput#ANY} for whoever leads. */
+  /**
+   * Creates the view for the given leader epoch, or for {@link AgreedOutput#ANY} epoch.
+   */
   LeaderStorage(ReplicaEngine engine, AgreedOutput output, TimeSource time, long epoch) {
     this(engine, output, time, epoch, new LeaderReads(output, epoch));
   }
@@ -95,7 +98,7 @@ final class LeaderStorage extends AssembledStorage {
     try {
       CompletionStage<WriteReceipt> receipt = engine.write(batch, epoch);
       taken = true;
-      // Not the stage that comes of this: it would wrap the store's exceptions.
+      // Returns the original stage, because a derived stage would wrap the store's exceptions.
       var _ = receipt.whenComplete((answer, failure) -> finished());
       return receipt;
     } finally {
@@ -114,9 +117,9 @@ final class LeaderStorage extends AssembledStorage {
     try {
       idle.get(CLOSE_PATIENCE_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      LOG.warn("{} writes have no answer yet", underWay.get());
+      LOG.warn("{} writes are still in flight", underWay.get());
     } catch (ExecutionException e) {
-      throw new IllegalStateException("nobody fails this", e);
+      throw new IllegalStateException("this future never fails", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -4,20 +4,18 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A piece of the log: what one agreement is about. Immutable; nobody may write to its buffers.
- *
- * <p>A position is the byte address of the log's end after a frame, or 0 for a log without frames.
- * A new segment has no position of its own: {@code from} and {@code to} never count its header.
- *
- * @param storeId random number of the store, the same for all members
- * @param epoch the leadership in which it was decided
- * @param from log position before it
- * @param to log position after it; equal to {@code from} if it has no steps
- * @param steps what it adds, in order; empty for a leader's first piece
+ * A chunk of the log, which is the unit of replication. Immutable; its buffers must not be modified. <p>A position is the byte address of the log's end after a frame, or 0 for a log without frames. A new segment has no position of its own: {@code from} and {@code to} never count its header.
+ * @param storeId the random id of the store, the same on all members
+ * @param epoch the leader epoch in which the chunk was decided
+ * @param from the log position before the chunk
+ * @param to the log position after the chunk; equal to {@code from} if there are no steps
+ * @param steps the additions to the log, in order; empty for a leader's first chunk
  */
 public record LogPiece(long storeId, long epoch, long from, long to, List<Step> steps) {
 
-  /** No piece has more bytes of frames than this: the largest frame, and a little before it. */
+  /**
+   * The maximum size of the frames in a chunk: the largest frame, plus some smaller frames before it.
+   */
   public static final int MOST_BYTES = 26 * 1024 * 1024;
 
   public LogPiece {
@@ -28,18 +26,15 @@ public record LogPiece(long storeId, long epoch, long from, long to, List<Step> 
   public sealed interface Step {}
 
   /**
-   * Whole frames as they lie in the log, one after the other.
-   *
-   * @param bytes from its position to its limit; a view, whose owner must leave the memory alone.
-   *     Use {@link ByteBuffer#duplicate()} to read it
+   * Consecutive complete frames in their stored form.
+   * @param bytes the frames, from the buffer's position to its limit; a view whose owner must not modify the memory. Read it through {@link ByteBuffer#duplicate()}
    */
   public record Frames(ByteBuffer bytes) implements Step {}
 
   /**
-   * A new segment begins where the one before it ends.
-   *
-   * @param base log position of its first byte
-   * @param capacity length of its file, bytes
+   * The start of a new segment at the end of the previous one.
+   * @param base the log position of the segment's first byte
+   * @param capacity the length of the file, in bytes
    */
   public record Segment(long base, long capacity) implements Step {}
 

@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Copies a leader's frames out of the ring into pieces. The engine thread's. */
+/**
+ * Copies a leader's frames from the ring into log chunks. Confined to the engine thread.
+ */
 final class PieceBuilder {
 
   private final ByteBuffer ring;
@@ -21,7 +23,9 @@ final class PieceBuilder {
     this.ring = ring;
   }
 
-  /** Begins with the pieces of a leadership at the end of the log. */
+  /**
+   * Starts building the chunks of a new leader epoch at the end of the log.
+   */
   void begin(long newStoreId, long newEpoch, long end) {
     storeId = newStoreId;
     epoch = newEpoch;
@@ -31,7 +35,9 @@ final class PieceBuilder {
     run.clear();
   }
 
-  /** Adds a sealed frame, which begins where the one before it ended. */
+  /**
+   * Adds a sealed frame, which must start where the previous frame ended.
+   */
   void add(LogWriter.Piece frame) {
     if (frame.length() == 0) {
       return;
@@ -45,7 +51,9 @@ final class PieceBuilder {
     to = frame.end();
   }
 
-  /** The piece of everything added since the last one. */
+  /**
+   * Returns a chunk of all frames added since the last call.
+   */
   LogPiece take() {
     copyRun();
     LogPiece piece = new LogPiece(storeId, epoch, from, to, steps);

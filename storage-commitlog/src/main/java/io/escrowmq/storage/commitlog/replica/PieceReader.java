@@ -7,10 +7,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads pieces of the log for members that lack them. Thread-safe. */
+/**
+ * Reads log chunks for members that lack them. Thread-safe.
+ */
 record PieceReader(Segments segments, FrameReader frames) {
 
-  /** Reads about so many bytes of frames from a position on; the log ends at the limit. */
+  /**
+   * Reads approximately the given number of bytes of frames from a position; the limit is the end of the log.
+   */
   LogPiece read(long from, long limit, int wantedBytes) {
     List<LogPiece.Step> steps = new ArrayList<>();
     long position = from;
@@ -35,7 +39,7 @@ record PieceReader(Segments segments, FrameReader frames) {
           .orElseThrow(() ->
               StorageException.refused(
                   "the log no longer has position " + from,
-                  "Begin with a copy of this member's files."));
+                  "Start from a copy of this member's files."));
     } catch (IOException e) {
       throw StorageException.retriable(
           "cannot read the log at position " + from + ": " + e.getMessage(),

@@ -1,12 +1,10 @@
 package io.escrowmq.storage.commitlog.replica;
 
 /**
- * A state that a member keeps on its device: what a snapshot of the agreed log says instead of
- * data.
- *
- * @param storeId random number of the store; 0 if it has no frames
- * @param entry the last entry that is in it
- * @param end log position that this entry left
- * @param first log position from which the member has the log
+ * A durable state of a member, which a snapshot of the consensus log refers to instead of containing data.
+ * @param storeId the random id of the store; 0 if the store has no frames
+ * @param entry the last entry in the checkpoint
+ * @param end the log position after that entry
+ * @param first the first log position that the member has
  */
 public record ReplicaCheckpoint(long storeId, EntryId entry, long end, long first) {}

@@ -22,25 +22,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member's copy of a replicated commitlog. It follows: whatever was agreed is applied. While it
- * leads, it also takes writes and decides them.
- *
- * <p>{@link #apply}, {@link #lead}, {@link #follow}, {@link #load} and {@link #loaded} are the
- * state machine's: one thread at a time, in the order of the agreed log. All other methods are
- * thread-safe. Every method may block for I/O, unless it says otherwise.
- *
- * <p>A {@link StorageException} of kind FATAL is the end of this object: close it and open the
- * directory again, which cuts what is unfinished; entries since the last checkpoint are then
- * applied once more.
+ * One member's copy of a replicated commitlog. Every member applies the committed entries; the leader also accepts writes and decides them. <p>{@link #apply}, {@link #lead}, {@link #follow}, {@link #load} and {@link #loaded} are called by the state machine: one thread at a time, in the order of the consensus log. All other methods are thread-safe. Every method may block for I/O, unless it says otherwise. <p>After a {@link StorageException} of kind FATAL, this object is unusable. Close it and reopen the directory, which truncates incomplete writes; the entries since the last checkpoint are then applied again.
  */
 public final class ReplicaStore implements AutoCloseable {
 
-  /** Pieces that a leader has proposed and not heard of. */
+  /**
+   * The maximum number of chunks that a leader has proposed without a result.
+   */
   public static final int MOST_UNDER_WAY = 2;
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStore.class);
 
-  /** Before everything that was ever decided. */
+  /**
+   * A position before every batch.
+   */
   private static final long NOTHING = -1;
 
   private static final long NEWS_NANOS = 2_500_000_000L;
@@ -55,13 +50,19 @@ public final class ReplicaStore implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile ReplicaCheckpoint checkpoint;
 
-  /** The last entry, and the end of the log as the entries so far left it. */
+  /**
+   * The last applied entry, and the end of the log after that entry.
+   */
   private Views.Agreed last;
 
-  /** When this member ceased to lead, while writes of that time may wait. The engine thread's. */
+  /**
+   * The time at which this member stepped down, while writes of that leadership may be pending. Confined to the engine thread.
+   */
   private long leftNanos;
 
-  /** Whether they may; an idle engine need not be woken up to be asked. */
+  /**
+   * Whether such writes may be pending, so that an idle engine thread need not be woken to check.
+   */
   private volatile boolean awaitsNews;
 
   private ReplicaStore(StorageSettings settings, StorageContext context) {
@@ -77,26 +78,21 @@ public final class ReplicaStore implements AutoCloseable {
     Views.Checkpoint opened = engine.opened();
     this.last = opened.agreed();
     this.checkpoint = checkpointAt(last);
-    chores.repeat("answering writes without news", NEWS_PAUSE_MS, this::answerWithoutNews);
+    chores.repeat("failing writes with an unknown outcome", NEWS_PAUSE_MS, this::answerWithoutNews);
     chores.repeat("syncing the log", SYNC_PAUSE_MS, () -> engine.sync(SYNC_BYTES));
   }
 
   /**
-   * Opens a member's directory, creating an empty one if needed, and replays what it has. The
-   * settings' durability is not looked at: a write completes when it was agreed and applied here.
-   *
-   * @throws StorageException.Corrupt if what was synced is damaged or missing: the directory must
-   *     be emptied and filled again from another member
-   * @throws StorageException.Unavailable if it cannot be read or is in use
+   * Opens a member's directory, creating an empty one if needed, and replays its log. The durability in the settings is ignored: a write completes when it is committed and applied locally.
+   * @throws StorageException.Corrupt if synced data is damaged or missing; the directory must then be emptied and refilled from another member
+   * @throws StorageException.Unavailable if the directory cannot be read or is in use
    */
   public static ReplicaStore open(StorageSettings settings, StorageContext context) {
     return new ReplicaStore(settings, context);
   }
 
   /**
-   * Opens a member's directory while nobody decides anything: all of it can be read, also the store
-   * of a single node that is to become a member's. Writes are refused. Closing it closes the files.
-   *
+   * Opens a member's directory read-only, outside any consensus group. This also works for the store of a single node that is to become a member. Writes are rejected. Closing the result closes the files.
    * @throws StorageException as {@link #open} does
    */
   public static Storage openToRead(StorageSettings settings, StorageContext context) {
@@ -107,44 +103,46 @@ public final class ReplicaStore implements AutoCloseable {
         .storage();
   }
 
-  /** What the last checkpoint on the device says; {@link EntryId#NONE} and 0 for an empty store. */
+  /**
+   * Returns the last durable checkpoint; {@link EntryId#NONE} and 0 for an empty store.
+   */
   public ReplicaCheckpoint lastCheckpoint() {
     return checkpoint;
   }
 
-  /** Log position after the last frame that this member has. Does not block. */
+  /**
+   * Returns the log position after this member's last frame. Does not block.
+   */
   public long end() {
     return engine.log().end();
   }
 
-  /** Why this object takes nothing any more and has to be opened anew, if so. Does not block. */
+  /**
+   * Returns the failure after which this store must be reopened, if any. Does not block.
+   */
   public Optional<StorageException> failure() {
     return output.failure();
   }
 
   /**
-   * Why this member would take no messages for want of room if it led, or takes none as the leader.
-   * Does not block.
+   * Returns the reason why this member rejects messages for lack of space, or would as the leader. Does not block.
    */
   public Optional<StorageException> full() {
     return engine.full();
   }
 
-  /** Log position from which on this member has the log. Does not block. */
+  /**
+   * Returns the first log position that this member has. Does not block.
+   */
   public long first() {
     return engine.segments().firstPosition();
   }
 
   /**
-   * Applies an agreed entry. The piece counts if it was decided in the entry's own epoch and begins
-   * where the entries before it ended; any other is skipped, by every member alike. Frames that are
-   * there already, from before a restart, are not written again. Entries up to that of the last
-   * checkpoint are skipped. Returns when the frames are written (not synced) and reads show them.
-   *
-   * @return false if it was skipped
-   * @throws StorageException.Full if there is no room for the piece's segment: call again with the
-   *     same entry when there is
-   * @throws StorageException.Corrupt if the piece belongs to another store, or contradicts this one
+   * Applies a committed entry. The chunk takes effect if it was decided in the entry's own epoch and starts where the previous entries ended; every member skips any other chunk. Frames that the log already has from before a restart are not written again. Entries up to that of the last checkpoint are skipped. Returns when the frames are written (not synced) and visible to reads.
+   * @return false if the entry was skipped
+   * @throws StorageException.Full if there is no space for the chunk's segment; retry with the same entry when there is
+   * @throws StorageException.Corrupt if the chunk belongs to another store, or is inconsistent with this one
    */
   public boolean apply(EntryId entry, LogPiece piece) {
     checkWorking();
@@ -165,11 +163,9 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * This member leads from now on: it takes writes, and proposes an empty piece at once. Every
-   * entry of earlier epochs was applied.
-   *
-   * @param epoch higher than that of every entry so far
-   * @throws StorageException.Corrupt if this member has frames that no entry brought
+   * Makes this member the leader: it accepts writes, and immediately proposes an empty chunk. All entries of earlier epochs must have been applied.
+   * @param epoch higher than the epoch of every entry so far
+   * @throws StorageException.Corrupt if this member has frames that came from no entry
    */
   public void lead(long epoch, Agreement agreement) {
     if (epoch <= last.epoch()) {
@@ -190,20 +186,15 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * This member does not lead any more: new writes are refused. Those under way are answered when
-   * their entry comes, or the first one of another epoch; after 2.5 s their outcome is unknown.
-   * Nothing happens if it did not lead.
+   * Makes this member a follower, which rejects new writes. A write in flight completes when its entry or the first entry of another epoch arrives; after 2.5 s it fails with an unknown outcome. Does nothing if the member was not the leader.
    */
   public void follow() {
     onEngine(this::leave);
   }
 
   /**
-   * Syncs the log and writes the views, at least up to the last entry applied before the call.
-   * Entries up to the one it returns are not needed any more. Reads, writes and {@link #apply} go
-   * on meanwhile, so it is best called on a thread of its own.
-   *
-   * @throws StorageException.Full if the disk has no room for it; the store goes on
+   * Syncs the log and persists the views, at least up to the last entry applied before the call. Entries up to the returned one are no longer needed. Reads, writes and {@link #apply} continue meanwhile, so this method is best called on a separate thread.
+   * @throws StorageException.Full if the disk has no space for the checkpoint; the store remains usable
    */
   public ReplicaCheckpoint checkpoint() {
     ReplicaCheckpoint written = checkpointAt(engine.checkpoint());
@@ -212,29 +203,25 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Reads the log for a member that lacks it. Up to {@link #end()} at the time of the call, and one
-   * frame at least.
-   *
-   * @param from a position that {@link #end()} of another member gave, or the end of a piece read
-   * @param bytes about how many bytes of frames are wanted
-   * @return a piece of epoch 0; an empty one if the log ends at {@code from}
-   * @throws StorageException.Unavailable of kind USER if that part of the log is no longer here
+   * Reads the log for a member that lacks it: at least one frame, and at most up to {@link #end()} at the time of the call.
+   * @param from the {@link #end()} of another member, or the end of a chunk read earlier
+   * @param bytes the approximate number of bytes to read
+   * @return a chunk of epoch 0, which is empty if the log ends at {@code from}
+   * @throws StorageException.Unavailable of kind USER if that part of the log has been deleted
    */
   public LogPiece read(long from, int bytes) {
     return new PieceReader(engine.segments(), engine.frames()).read(from, end(), bytes);
   }
 
   /**
-   * Adds a piece that another member's {@link #read} gave. It must not begin after {@link #end()};
-   * what is there already is not written again.
-   *
+   * Adds a chunk from another member's {@link #read}. The chunk must not start after {@link #end()}; frames that the log already has are not written again.
    * @throws StorageException as {@link #apply} does
    */
   public void load(LogPiece piece) {
     checkWorking();
     if (piece.from() > end()) {
       throw new IllegalArgumentException(
-          "the piece begins at " + piece.from() + ", this log ends at " + end());
+          "the log chunk begins at " + piece.from() + ", this log ends at " + end());
     }
     onEngine(this::settle);
     List<Frame> frames = write(piece, true);
@@ -242,9 +229,7 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * The log was loaded at least up to the end of another member's checkpoint: the next entry to be
-   * applied is the one after that. Until a checkpoint of its own says so, this has to be said again
-   * after a restart.
+   * Records that the log was loaded at least up to the end of another member's checkpoint, so that the entry after that checkpoint is applied next. The call must be repeated after a restart, until a local checkpoint has recorded it.
    */
   public void loaded(ReplicaCheckpoint other) {
     if (other.end() > end()) {
@@ -257,41 +242,36 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * The store as those see it who serve clients: it takes writes while this member leads, and
-   * answers reads only if no other member can have led meanwhile. Each call gives a new one; its
-   * {@link Storage#close()} waits for what was written through it and leaves this store open.
-   *
-   * <p>Writes and reads of a member that does not lead fail with {@link StorageException.Fenced}:
-   * nothing happened. A write whose outcome is unknown fails with {@link
-   * StorageException.Unavailable}.
+   * Returns the store for a broker that serves clients. It accepts writes while this member is the leader, and serves reads only if no other member can have been the leader meanwhile. Each call returns a new view; its {@link Storage#close()} waits for the view's writes and leaves this store open. <p>On a member that is not the leader, writes and reads fail with {@link StorageException.Fenced} and have no effect. A write whose outcome is unknown fails with {@link StorageException.Unavailable}.
    */
   public Storage storage() {
     return storage(AgreedOutput.ANY);
   }
 
   /**
-   * The same for those who serve clients during one leadership: once it is over, everything is
-   * refused, also when this member leads again. What they know may be out of date by then.
-   *
-   * @param epoch of that leadership
+   * Like {@link #storage()}, but bound to one leader epoch. Once that epoch ends, every call is rejected, even if this member becomes the leader again, because the broker's state may be stale by then.
+   * @param epoch the leader epoch
    */
   public Storage storage(long epoch) {
     return new LeaderStorage(engine, output, time, epoch);
   }
 
-  /** What this member has now, leading or not; the leader may have more. */
+  /**
+   * Returns reads of this member's current state, regardless of leadership; the leader may be ahead.
+   */
   public StoreReads reads() {
     return engine.storage();
   }
 
-  /** Copies of this member's files, from which another one can begin. */
+  /**
+   * Returns the snapshots of this member's files, from which another member can start.
+   */
   public Snapshots.OfFiles snapshots() {
     return engine.snapshots();
   }
 
   /**
-   * Answers what is under way, whose outcome is unknown if its entry has not come, writes a
-   * checkpoint and closes the files. Idempotent.
+   * Completes the writes in flight, with an unknown outcome if their entry has not arrived, writes a checkpoint and closes the files. Idempotent.
    */
   @Override
   public void close() {
@@ -306,7 +286,9 @@ public final class ReplicaStore implements AutoCloseable {
     }
   }
 
-  /** After a failure nothing may be written: what is missing in the middle would be cut later. */
+  /**
+   * Nothing may be written after a failure, because recovery would truncate the log at the gap.
+   */
   private void checkWorking() {
     Optional<StorageException> failure = output.failure();
     if (failure.isPresent()) {
@@ -314,7 +296,9 @@ public final class ReplicaStore implements AutoCloseable {
     }
   }
 
-  /** Writes a piece and brings it to the views; returns the position that it left. */
+  /**
+   * Writes a chunk and applies it to the views. Returns the log position after the chunk.
+   */
   private long add(LogPiece piece, EntryId entry) {
     Views.Agreed agreed = new Views.Agreed(entry.epoch(), entry.index(), piece.to());
     boolean own = output.isOwn(piece);
@@ -334,7 +318,8 @@ public final class ReplicaStore implements AutoCloseable {
     boolean own = output.isOwn(piece);
     onEngine(() -> {
       if (own) {
-        // One before it was lost. It begins too late, and so do all that follow.
+        // An earlier chunk was lost, so this chunk and all following ones start beyond the end of
+        // the log.
         output.lose(piece.from());
         notAgreed(piece.epoch());
       }
@@ -342,13 +327,17 @@ public final class ReplicaStore implements AutoCloseable {
     });
   }
 
-  /** Brings to the views what others decided. The engine thread's. */
+  /**
+   * Applies frames from another member to the views. Engine thread only.
+   */
   private void replay(List<Frame> frames, Views.Agreed agreed) {
     engine.replay(frames, engine.log().end(), agreed);
     output.written(engine.log().end(), false);
   }
 
-  /** Writes what this member lacks; returns the frames that its views lack, if wanted. */
+  /**
+   * Writes the frames that this member lacks. If requested, returns the decoded frames that the views lack.
+   */
   private List<Frame> write(LogPiece piece, boolean decoded) {
     AgreedLog log = engine.log();
     List<Frame> frames = new ArrayList<>();
@@ -376,7 +365,9 @@ public final class ReplicaStore implements AutoCloseable {
     return frames;
   }
 
-  /** Somebody else decides: what was decided here and has not come never will. */
+  /**
+   * Another member is the leader, so the locally decided batches that have not been committed never will be.
+   */
   private void settle() {
     if (output.isUnsettled()) {
       leave();
@@ -395,9 +386,10 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   private void notAgreed(long epoch) {
-    // If this member's own log failed, all has been answered, and reads may go on.
+    // If this member's own log has failed, all writes have already been failed, and reads may
+    // continue.
     if (output.failure().isEmpty()) {
-      LOG.warn("a proposal of epoch {} was perhaps not agreed: this member stops leading", epoch);
+      LOG.warn("a proposal of epoch {} may not have been committed: this member steps down as leader", epoch);
       leave();
     }
   }
@@ -421,7 +413,9 @@ public final class ReplicaStore implements AutoCloseable {
     return new ReplicaCheckpoint(storeId, entry, agreed.end(), segments.firstPosition());
   }
 
-  /** Runs something on the engine thread. A failure there leaves the views in an unknown state. */
+  /**
+   * Runs an action on the engine thread. A failure there leaves the views in an unknown state, and so fails the store.
+   */
   private void onEngine(Runnable action) {
     var _ =
         engine.call(() -> {
@@ -437,7 +431,7 @@ public final class ReplicaStore implements AutoCloseable {
 
   private static StorageException withoutNews() {
     return StorageException.retriable(
-        "this member ceased to lead before it heard whether the write was agreed",
-        "Ask the new leader whether it happened, or write again.");
+        "this member lost the leadership before it learned whether the write was committed",
+        "Check with the new leader whether the write took effect, or retry it.");
   }
 }

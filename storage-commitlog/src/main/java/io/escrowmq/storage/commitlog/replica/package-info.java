@@ -1,9 +1,5 @@
 /**
- * A commitlog that several members keep alike: frames decided by one of them, the leader, are
- * agreed upon by a majority and then written by every member into its own log.
- *
- * <p>Start at {@code ReplicaStore}. Who agrees, and how, is behind {@code Agreement}: this package
- * knows no network and no library for consensus. What travels is a {@code LogPiece}.
+ * A commitlog that is replicated across several members. The leader decides the frames, a majority commits them, and every member then writes them to its own log. <p>Start at {@code ReplicaStore}. The consensus protocol is hidden behind {@link Agreement}: this package depends on no network and no consensus library. The unit of replication is a {@link LogPiece}.
  */
 @NullMarked
 package io.escrowmq.storage.commitlog.replica;

@@ -1,10 +1,9 @@
 package io.escrowmq.storage.commitlog.views;
 
 /**
- * Where a message's bytes are.
- *
- * @param position of the record in the log
- * @param offset of the message within the record
- * @param size of the message
+ * The location of a message's bytes.
+ * @param position the log position of the record
+ * @param offset the offset of the message within the record
+ * @param size the size of the message
  */
 public record BodyRef(long position, int offset, int size) {}

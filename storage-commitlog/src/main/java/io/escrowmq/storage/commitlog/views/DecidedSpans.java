@@ -9,13 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Where in the order of ids the database has decisions: a bit for each of four million stretches.
- * Every new hold asks whether its id was decided before, and ids that carry the time they were made
- * at lie where nothing was decided yet; so most of them need no look into the database. Where ids
- * lie anywhere, all stretches fill and every question goes on to the database. Thread-safe.
- *
- * <p>Official clients' times begin again every month. So that their ids find free stretches then,
- * decisions of each week have bits of their own, half a megabyte, which go when the decisions do.
+ * A filter that tells in which id ranges the database has decisions, with one bit for each of four million ranges. Every new hold checks whether its id was decided before. Ids that contain their creation time fall into ranges without decisions, so most of them need no database lookup. With random ids, all ranges fill and every check reaches the database. Thread-safe. <p>The time in the ids of the official clients restarts every month. So that these ids find empty ranges again, each week's decisions have their own bit set of half a megabyte, which is dropped with the decisions.
  */
 final class DecidedSpans {
 
@@ -24,17 +18,23 @@ final class DecidedSpans {
   private static final int SHIFT = Long.SIZE - SPAN_BITS;
   private static final HoldId LAST = new HoldId(-1, -1);
 
-  /** Stretches that are looked at together when a store is opened. */
+  /**
+   * The number of ranges that one probe marks when a store is opened.
+   */
   private static final int TOGETHER = 256;
 
-  /** Looks into the database at the start; who has more to see knows nothing then. */
+  /**
+   * The maximum number of database probes at startup; all remaining ranges are then marked as possibly decided.
+   */
   private static final int MOST_LOOKS = 4096;
 
   private static final long WEEK_MS = Duration.ofDays(7).toMillis();
 
   private final Map<Long, AtomicLongArray> weeks = new ConcurrentHashMap<>();
 
-  /** Learns what the database has. */
+  /**
+   * Builds the filter from the decisions in the database.
+   */
   static DecidedSpans of(ViewStore store) {
     DecidedSpans spans = new DecidedSpans();
     AtomicLongArray bits = spans.bits(latest(store));
@@ -49,12 +49,16 @@ final class DecidedSpans {
     return spans;
   }
 
-  /** Call before the database has the decision. */
+  /**
+   * Adds an id. Call before the decision is written to the database.
+   */
   void add(HoldId id, long decidedAtMs) {
     set(bits(decidedAtMs), spanOf(id));
   }
 
-  /** False if the database has no decision about the id. */
+  /**
+   * Returns false if the database certainly has no decision for the id.
+   */
   boolean mayHave(HoldId id) {
     int span = spanOf(id);
     for (AtomicLongArray bits : weeks.values()) {
@@ -65,12 +69,16 @@ final class DecidedSpans {
     return false;
   }
 
-  /** True if {@link #forget} would take bits back. */
+  /**
+   * Returns whether {@link #forget} would drop a bit set.
+   */
   boolean hasWeekBefore(long timeMs) {
     return weeks.keySet().stream().anyMatch(week -> isBefore(week, timeMs));
   }
 
-  /** Takes back the bits of whole weeks. Nothing that was decided before the time may be left. */
+  /**
+   * Drops the bit sets of the weeks that end by the given time. No decision from before that time may remain.
+   */
   void forget(long beforeMs) {
     weeks.keySet().removeIf(week -> isBefore(week, beforeMs));
   }
@@ -91,13 +99,17 @@ final class DecidedSpans {
     }
   }
 
-  /** When the last decision was made; 0 if there is none. */
+  /**
+   * Returns the time of the latest decision; 0 if there is none.
+   */
   private static long latest(ViewStore store) {
     byte[] last = store.floorKey(ViewFamily.DECIDED_AT, RowKeys.decidedAt(Long.MAX_VALUE, LAST));
     return last == null ? 0 : ByteBuffer.wrap(last).getLong();
   }
 
-  /** The first stretch with a decision, or the end. */
+  /**
+   * Returns the first range from the given one that has a decision, or the number of ranges if none has.
+   */
   private static int firstFrom(ViewStore store, int span) {
     int[] found = {SPANS};
     store.scan(

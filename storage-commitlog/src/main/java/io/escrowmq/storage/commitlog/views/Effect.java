@@ -6,7 +6,9 @@ import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.storage.commitlog.log.IndexKeys;
 import java.util.Optional;
 
-/** What one decided record changes in the views. */
+/**
+ * The change that one decided record makes to the views.
+ */
 public sealed interface Effect {
 
   /** A message becomes visible; the position is its address. */
@@ -14,10 +16,14 @@ public sealed interface Effect {
       QueueState queue, long offset, long position, BodyRef body, long storeTimeMs, IndexKeys keys)
       implements Effect {}
 
-  /** A new hold; an expired decision about the same id is forgotten. */
+  /**
+   * A new hold, which replaces an expired decision for the same id.
+   */
   record Held(HoldId id, HoldRow row, Optional<Decision> forgotten) implements Effect {}
 
-  /** A hold changes its wake-up, kind, attributes or the place of its body. */
+  /**
+   * A hold changes its wake-up time, kind, attributes or body location.
+   */
   record Changed(HoldId id, HoldRow before, HoldRow after) implements Effect {}
 
   record Released(HoldId id, HoldRow row, Decision decision, Visible visible) implements Effect {}
@@ -28,19 +34,27 @@ public sealed interface Effect {
 
   record RowDeleted(String table, Bytes key) implements Effect {}
 
-  /** A queue begins later. */
+  /**
+   * The minimum offset of a queue is raised.
+   */
   record Trimmed(QueueState queue, long newMinOffset) implements Effect {}
 
   record Begun(QueueState queue, long firstOffset) implements Effect {}
 
-  /** A decision that was made elsewhere; an expired one about the same id is forgotten. */
+  /**
+   * A decision restored from another store, which replaces an expired decision for the same id.
+   */
   record Remembered(HoldId id, Decision decision, Optional<Decision> forgotten) implements Effect {}
 
-  /** The body of a visible message is elsewhere. */
+  /**
+   * The body of a visible message has moved.
+   */
   record BodyMoved(QueueState queue, long offset, long fromPosition, BodyRef body)
       implements Effect {}
 
-  /** All members forget what is old: {@link io.escrowmq.storage.commitlog.log.Op.Expired}. */
+  /**
+   * All members expire old data; see {@link io.escrowmq.storage.commitlog.log.Op.Expired}.
+   */
   record Expired(long boundary, long firstTimeMs, long decisionsBeforeMs) implements Effect {
 
     Expired and(Expired other) {

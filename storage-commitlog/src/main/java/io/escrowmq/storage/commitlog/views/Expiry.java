@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * What the views know about the oldest part of the log, for retention. Look-ups are thread-safe;
- * changes are the sequencer's.
+ * The queries and updates of the views that retention needs for the oldest part of the log. Lookups are thread-safe; only the sequencer makes changes.
  */
 public final class Expiry {
 
@@ -26,7 +25,9 @@ public final class Expiry {
     this.rows = rows;
   }
 
-  /** Hears of a released message. */
+  /**
+   * Visits a released message.
+   */
   @FunctionalInterface
   public interface ReleasedVisitor {
     void released(long queueUid, long queueOffset, BodyRef body);
@@ -61,14 +62,18 @@ public final class Expiry {
         });
   }
 
-  /** For each queue that has messages before the position: its first offset at or after it. */
+  /**
+   * Returns, for each queue with messages before the position, the first offset at or after the position.
+   */
   public Map<QueueId, Long> minimums(long position) {
     Map<QueueId, Long> minimums = new HashMap<>();
     before(position).forEach((queue, gone) -> minimums.put(queue, gone.max()));
     return minimums;
   }
 
-  /** The messages before the position, by queue. */
+  /**
+   * Returns the offset range of the messages before the position, by queue.
+   */
   public Map<QueueId, QueueBounds> before(long position) {
     Map<QueueId, QueueBounds> before = new HashMap<>();
     for (QueueId name : views.queues().names()) {
@@ -85,9 +90,8 @@ public final class Expiry {
   }
 
   /**
-   * Lets queues begin later and drops what refers to older log positions. Publishes at once.
-   *
-   * @param firstTimeMs store time of the first frame that stays
+   * Raises the minimum offsets of the queues, and drops the rows that refer to earlier log positions. Publishes immediately.
+   * @param firstTimeMs the store time of the first remaining frame
    */
   public void apply(Map<QueueId, Long> minimums, long position, long firstTimeMs) {
     minimums.forEach(views.queues()::stageMin);
@@ -96,12 +100,16 @@ public final class Expiry {
     views.publish();
   }
 
-  /** Decisions made before the time count as forgotten from now on, wherever they are. */
+  /**
+   * Treats all decisions made before the time as expired, whether they are in memory or in the database.
+   */
   public void expireDecisions(long beforeMs) {
     views.holds().expire(beforeMs);
   }
 
-  /** As {@link Holds#forget} says. Publishes at once. */
+  /**
+   * See {@link Holds#forget}. Publishes immediately.
+   */
   public Optional<Bytes> forgetDecisions(long beforeMs, int limit, Bytes from) {
     Optional<Bytes> next = views.holds().forget(beforeMs, limit, from, rows);
     views.publish();
@@ -111,7 +119,9 @@ public final class Expiry {
     return next;
   }
 
-  /** True if the database has a decision made before the time. */
+  /**
+   * Returns whether the database has a decision made before the time.
+   */
   public boolean hasDecisionsBefore(long timeMs) {
     boolean[] found = {false};
     store.scan(

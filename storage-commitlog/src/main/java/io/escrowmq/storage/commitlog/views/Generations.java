@@ -5,9 +5,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows that are not in the database yet: those that come, and those that are on their way into it.
- * A reader looks here first and in the database second, and so misses none. The sequencer changes
- * it; look-ups are thread-safe.
+ * The rows that are not in the database yet: the current generation, which receives new rows, and the sealed generation, which is being flushed. A reader checks here first and the database second, and so misses no row. Only the sequencer makes changes; lookups are thread-safe.
  */
 final class Generations {
 
@@ -15,7 +13,9 @@ final class Generations {
   private volatile YoungRows current;
   private volatile @Nullable YoungRows sealed;
 
-  /** Sees a row; false ends the search. */
+  /**
+   * Visits a row; returns false to end the search.
+   */
   @FunctionalInterface
   interface Visitor {
     boolean row(YoungRows rows, int row);
@@ -30,12 +30,16 @@ final class Generations {
     return current;
   }
 
-  /** Those on their way into the database. */
+  /**
+   * Returns the generation that is being flushed to the database, if any.
+   */
   @Nullable YoungRows sealed() {
     return sealed;
   }
 
-  /** From now on rows are added to an empty generation. All rows must be shown. */
+  /**
+   * Seals the current generation and starts an empty one. All rows must be published.
+   */
   YoungRows seal() {
     YoungRows full = current;
     sealed = full;
@@ -43,12 +47,16 @@ final class Generations {
     return full;
   }
 
-  /** The sealed rows are in the database. */
+  /**
+   * Drops the sealed generation once it is in the database.
+   */
   void dropSealed() {
     sealed = null;
   }
 
-  /** All rows are in the database. */
+  /**
+   * Drops both generations once they are in the database.
+   */
   void drop() {
     sealed = null;
     if (current.size() > 0) {
@@ -56,17 +64,21 @@ final class Generations {
     }
   }
 
-  /** Both generations as they are now: the rows in them stay, also when they go to the database. */
+  /**
+   * Returns both current generations. Their rows stay readable even after they are flushed.
+   */
   List<YoungRows> both() {
-    // In the other order, a row might be sealed between the two.
+    // With the opposite read order, a row that is sealed between the two reads could be missed.
     YoungRows first = current;
     YoungRows second = sealed;
     return second == null ? List.of(first) : List.of(first, second);
   }
 
-  /** Visits shown rows that may have the hash. */
+  /**
+   * Visits the published rows that may have the hash.
+   */
   void find(long hash, Visitor visitor) {
-    // In the other order, a row might be sealed between the two.
+    // With the opposite read order, a row that is sealed between the two reads could be missed.
     YoungRows first = current;
     YoungRows second = sealed;
     boolean[] more = {true};
@@ -76,7 +88,9 @@ final class Generations {
     }
   }
 
-  /** Visits shown rows. */
+  /**
+   * Visits all published rows.
+   */
   void forEach(Visitor visitor) {
     YoungRows first = current;
     YoungRows second = sealed;

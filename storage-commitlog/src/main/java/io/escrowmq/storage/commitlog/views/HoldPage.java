@@ -11,9 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The first holds in some order, put together from those in memory and those in the database. The
- * ones in memory come first, because a hold only ever goes from memory to the database: one that is
- * seen in both places counts once, as it was in memory.
+ * Merges the holds in memory and in the database into one ordered page. The holds in memory must be added first, because holds only move from memory to the database. A hold that is seen in both places counts once, in its in-memory version.
  */
 final class HoldPage {
 
@@ -26,12 +24,11 @@ final class HoldPage {
   private int stored;
 
   /**
-   * An empty page.
-   *
-   * @param order the key by whose unsigned bytes holds are ordered
-   * @param from the first key that may be on the page
-   * @param end the first key after it that may not
-   * @param limit most holds on the page
+   * Creates an empty page.
+   * @param order the key whose unsigned bytes order the holds
+   * @param from the first key of the range, inclusive
+   * @param end the end of the range, exclusive
+   * @param limit the maximum number of holds on the page
    */
   HoldPage(Function<HoldEntry, byte[]> order, byte[] from, byte[] end, int limit) {
     this.order = order;
@@ -41,8 +38,7 @@ final class HoldPage {
   }
 
   /**
-   * Adds a hold from memory, if it is in the range and not behind a full page of them: thousands
-   * are offered for a page of one.
+   * Adds a hold from memory, unless it is outside the range or sorts after a full page; thousands may be offered for a page of one.
    */
   void young(HoldEntry entry) {
     byte[] key = order.apply(entry);
@@ -61,7 +57,9 @@ final class HoldPage {
     return entries.isEmpty() || entries.size() < limit ? end : entries.lastKey();
   }
 
-  /** Adds a hold from the database, in the range. */
+  /**
+   * Adds a hold from the database, which must be in the range.
+   */
   void stored(HoldEntry entry) {
     if (!young.contains(entry.id())) {
       entries.put(order.apply(entry), entry);
@@ -69,7 +67,9 @@ final class HoldPage {
     }
   }
 
-  /** Whether no more are needed from the database, which gives them in order. */
+  /**
+   * Returns whether enough holds have been read from the database, which returns them in order.
+   */
   boolean isFull() {
     return stored >= limit;
   }

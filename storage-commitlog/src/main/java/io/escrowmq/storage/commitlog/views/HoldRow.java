@@ -10,7 +10,9 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.storage.commitlog.log.IndexKeys;
 import java.nio.ByteBuffer;
 
-/** A live hold as the views keep it. Its message, found by the keys once visible, is in the log. */
+/**
+ * A live hold as stored in the views. Its message is in the log, and is indexed under the keys once it is released.
+ */
 public record HoldRow(HoldEntry entry, BodyRef body, IndexKeys keys) {
 
   byte[] encode() {

@@ -24,13 +24,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
-/** Live and decided holds. Look-ups are thread-safe; changes are the sequencer's. */
+/**
+ * The view of live and decided holds. Lookups are thread-safe; only the sequencer makes changes.
+ */
 public final class Holds {
 
   private static final List<HoldKind> KINDS = List.of(HoldKind.values());
   private static final String COUNT_PREFIX = "holds:";
 
-  /** As decisions are stored. */
+  /**
+   * The stored code of a discard decision.
+   */
   static final int DISCARDED = 0;
 
   private final ViewStore store;
@@ -42,7 +46,9 @@ public final class Holds {
 
   private final Map<HoldKind, Stored> stored = new EnumMap<>(HoldKind.class);
 
-  /** How many of a kind the database has: where there are none, none need be looked for. */
+  /**
+   * Counts the holds of a kind in the database, so that lookups can skip kinds without rows.
+   */
   private static final class Stored {
     private final AtomicLong rows = new AtomicLong();
     private long leaving;
@@ -90,7 +96,9 @@ public final class Holds {
     return Optional.empty();
   }
 
-  /** What was decided about the id, if that is still remembered. */
+  /**
+   * Returns the decision for the id, if it is still stored.
+   */
   public Optional<Decision> decision(HoldId id) {
     Decision lately = decisions.find(id);
     if (lately != null) {
@@ -183,17 +191,23 @@ public final class Holds {
         });
   }
 
-  /** True if the decision is still here, but counts as forgotten. */
+  /**
+   * Returns whether the decision has expired, although it is still stored.
+   */
   public boolean isExpired(Decision decision) {
     return decision.decidedAtMs() < expiredBeforeMs;
   }
 
-  /** Decisions made before the time count as forgotten from now on. */
+  /**
+   * Treats all decisions made before the time as expired.
+   */
   synchronized void expire(long beforeMs) {
     expiredBeforeMs = Math.max(expiredBeforeMs, beforeMs);
   }
 
-  /** Decisions that are remembered, in id order, beginning after the id. */
+  /**
+   * Returns the unexpired decisions in id order, starting after the given id.
+   */
   public List<DecidedHold> decided(Optional<HoldId> after, int limit) {
     byte[] from = after.map(id -> RowKeys.after(RowKeys.id(id))).orElseGet(() -> new byte[0]);
     TreeMap<byte[], Decision> page = new TreeMap<>(Arrays::compareUnsigned);
@@ -224,7 +238,9 @@ public final class Holds {
         .toList();
   }
 
-  /** Live holds by kind and topic. */
+  /**
+   * Returns the number of live holds by kind and topic.
+   */
   public Map<HoldGroup, Long> counts() {
     Map<HoldGroup, Long> live = new HashMap<>();
     counts.forEach((group, count) -> {
@@ -257,14 +273,18 @@ public final class Holds {
     count(changed.after(), 1);
   }
 
-  /** Shows what is new and adds to the rows what becomes too old; see {@link YoungHolds}. */
+  /**
+   * Publishes the new holds and decisions, and adds the holds that are evicted from memory to the rows; see {@link YoungHolds}.
+   */
   void beforeWrite(Rows rows) {
     young.showNew();
     decisions.generations().current().show();
     young.evict(false, (id, row) -> put(id, row, rows));
   }
 
-  /** The rows were written. */
+  /**
+   * Called after the rows have been written.
+   */
   void afterWrite() {
     young.hideOld();
     for (Stored kind : stored.values()) {
@@ -273,7 +293,9 @@ public final class Holds {
     }
   }
 
-  /** Adds everything that is only in memory. Nothing may be staged. */
+  /**
+   * Adds all holds and counts that exist only in memory to the rows. Nothing may be staged.
+   */
   void checkpoint(Rows rows) {
     young.evict(true, (id, row) -> put(id, row, rows));
     counts.forEach((group, count) -> {
@@ -283,31 +305,38 @@ public final class Holds {
     counts.values().removeIf(count -> count == 0);
   }
 
-  /** Where the database has decisions. */
+  /**
+   * Returns the filter of the id ranges in which the database has decisions.
+   */
   DecidedSpans spans() {
     return spans;
   }
 
-  /** Decisions that are not in the database yet. */
+  /**
+   * Returns the decisions that are not in the database yet.
+   */
   Generations youngDecisions() {
     return decisions.generations();
   }
 
-  /** Adds young decisions to the database. Any thread, one at a time. */
+  /**
+   * Writes buffered decisions to the database. Any thread, one at a time.
+   */
   void store(YoungRows young, RowOrder order, RowSink sink) {
     YoungDecisions.store(young, order, spans, sink);
   }
 
-  /** The sealed decisions are in the database. */
+  /**
+   * Drops the sealed decisions once they are in the database.
+   */
   void dropSealedDecisions(Rows rows) {
     decisions.dropSealed((id, old) -> forgetStored(id, old, rows));
   }
 
   /**
-   * Forgets up to {@code limit} decisions made before the time.
-   *
-   * @param from where the step before ended, or empty: what it deleted would be in the way
-   * @return where the next step begins, if there may be more
+   * Deletes up to {@code limit} decisions made before the time.
+   * @param from where the previous step ended, or empty; this avoids scanning over the rows that step deleted
+   * @return where the next step starts, if more decisions may remain
    */
   Optional<Bytes> forget(long beforeMs, int limit, Bytes from, Rows rows) {
     int[] left = {limit};
@@ -328,7 +357,9 @@ public final class Holds {
     return left[0] == 0 ? Optional.of(Bytes.wrap(RowKeys.after(last[0]))) : Optional.empty();
   }
 
-  /** Call when {@link #forget(long, int, Bytes, Rows)} has left none and its rows are written. */
+  /**
+   * Call when {@link #forget(long, int, Bytes, Rows)} has deleted all such decisions and its rows are written.
+   */
   void forgotten(long beforeMs) {
     if (spans.hasWeekBefore(beforeMs) && !decisions.hasBefore(beforeMs)) {
       spans.forget(beforeMs);
@@ -368,7 +399,8 @@ public final class Holds {
 
   private void put(HoldId id, HoldRow row, Rows rows) {
     HoldKind kind = row.entry().kind();
-    // Before the row is there: whoever finds the hold neither in memory nor counted here is right.
+    // Counted before the row is written, so that a reader that finds the hold neither in memory nor
+    // in this count can safely skip the database.
     stored(kind).rows.incrementAndGet();
     rows.put(ViewFamily.HOLDS, RowKeys.ofKind(kind, id), row.encode());
     if (row.entry().wakeAtMs() != Mutation.Hold.NEVER) {

@@ -4,15 +4,17 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Consecutive index entries of a queue. Grows at the end, by one thread; entries that were
- * published never change, except that a moved body replaces the whole block.
+ * Consecutive index entries of a queue. One thread appends entries. Published entries never
+ * change; moving a body replaces the whole block.
  *
  * <pre>per entry: 0 body record position  8 message position  16 store time ms
  *            24 size (int32)  28 offset of the message in its record (int32)</pre>
  */
 final class IndexBlock {
 
-  /** Entries of a full block; blocks start at multiples of it. */
+  /**
+   * The number of entries in a full block; blocks start at multiples of this number.
+   */
   static final int ENTRIES = 128;
 
   private static final int LONGS = 4;
@@ -26,7 +28,9 @@ final class IndexBlock {
     this.words = words;
   }
 
-  /** A block without entries that begins at the block boundary at or before the offset. */
+  /**
+   * Returns an empty block that starts at the block boundary at or before the offset.
+   */
   static IndexBlock empty(long offset) {
     return new IndexBlock(startOf(offset), new long[FIRST_ENTRIES * LONGS]);
   }
@@ -55,7 +59,9 @@ final class IndexBlock {
     return (long) words.length * Long.BYTES;
   }
 
-  /** This block with room for the entry: itself, or a bigger copy. */
+  /**
+   * Returns this block, or a larger copy if the entry does not fit.
+   */
   IndexBlock roomFor(long offset) {
     int needed = (int) (offset - start + 1) * LONGS;
     if (needed <= words.length) {
@@ -84,7 +90,9 @@ final class IndexBlock {
     return words[(int) (offset - start) * LONGS + 2];
   }
 
-  /** A copy in which one entry's body is elsewhere. */
+  /**
+   * Returns a copy in which one entry has a new body location.
+   */
   IndexBlock moved(long offset, BodyRef body) {
     IndexBlock copy = new IndexBlock(start, words.clone());
     IndexEntry entry = get(offset);

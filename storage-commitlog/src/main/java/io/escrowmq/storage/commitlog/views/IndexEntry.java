@@ -1,8 +1,7 @@
 package io.escrowmq.storage.commitlog.views;
 
 /**
- * Where a visible message is.
- *
- * @param position its address, unique in the store
+ * The location of a visible message.
+ * @param position the message's address, unique in the store
  */
 public record IndexEntry(BodyRef body, long position, long storeTimeMs) {}

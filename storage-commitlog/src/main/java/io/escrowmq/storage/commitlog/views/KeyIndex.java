@@ -11,9 +11,9 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * Messages by key, in buckets of a day: a bucket expires as one range. The keys of the latest
- * messages are in memory until the next checkpoint. Look-ups are thread-safe; changes are the
- * sequencer's.
+ * Indexes messages by key, in daily buckets, so that a bucket expires with one range deletion. The
+ * keys of the latest messages stay in memory until the next checkpoint. Lookups are thread-safe;
+ * only the sequencer makes changes.
  *
  * <pre>key: 0 day (int32)  4 hash  12 inverted store time ms  20 inverted position; no value</pre>
  */
@@ -31,7 +31,9 @@ public final class KeyIndex {
   private static final int WORDS = 3;
   private static final int MOST_YOUNG = 1 << 20;
 
-  /** The order of a search: the latest day first, and in a day that of the bytes. */
+  /**
+   * The order of search results: the latest day first, and byte order within a day.
+   */
   static final Comparator<byte[]> NEWEST_FIRST =
       Comparator.<byte[]>comparingInt(key -> -dayOf(key)).thenComparing(Arrays::compareUnsigned);
 
@@ -44,7 +46,9 @@ public final class KeyIndex {
     this.store = store;
   }
 
-  /** Where a message stands in a search, whose order this has: the newest first. */
+  /**
+   * The position of a message in the search order, which is newest first.
+   */
   public record Place(long timeMs, long position) implements Comparable<Place> {
 
     public static Place of(Message message) {
@@ -52,13 +56,12 @@ public final class KeyIndex {
     }
 
     /**
-     * Reads what {@link #cursor} gave.
-     *
-     * @throws IllegalArgumentException if it is something else
+     * Decodes the result of {@link #cursor}.
+     * @throws IllegalArgumentException if the bytes are not such a cursor
      */
     public static Place of(Bytes cursor) {
       if (cursor.size() != KEY_BYTES) {
-        throw new IllegalArgumentException("that is no continuation of a search in this store");
+        throw new IllegalArgumentException("the continuation does not belong to a search in this store");
       }
       byte[] key = cursor.toArray();
       return new Place(~number(key, TIME_AT), ~number(key, POSITION_AT));
@@ -77,9 +80,8 @@ public final class KeyIndex {
   }
 
   /**
-   * Visits the positions of the rows with a hash, newest first, until the visitor says false.
-   *
-   * @param after the last one of the page before
+   * Visits the positions of the rows with a hash, newest first, until the visitor returns false.
+   * @param after the last result of the previous page
    */
   public void find(
       long hash, long fromMs, long toMs, Optional<Place> after, LongPredicate visitor) {
@@ -195,7 +197,9 @@ public final class KeyIndex {
     return ByteBuffer.wrap(key).getLong(at);
   }
 
-  /** Before every key of the hash in the day's bucket. */
+  /**
+   * Returns a key that sorts before every key of the hash in the day's bucket.
+   */
   private static byte[] firstOf(int day, long hash) {
     return key(day, hash, Long.MAX_VALUE, Long.MAX_VALUE);
   }

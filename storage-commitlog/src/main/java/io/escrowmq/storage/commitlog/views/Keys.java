@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.spi.storage.QueueId;
 import java.nio.ByteBuffer;
 
-/** How the database's keys are made, so that unsigned byte order is the order wanted. Stateless. */
+/**
+ * Encodes database keys so that unsigned byte order is the desired order. Stateless.
+ */
 final class Keys {
 
-  // First bytes of a queue's row, and of its name by uid.
+  // The key prefixes of a queue's row and of the mapping from uid to name.
   private static final byte BY_NAME = 'n';
   private static final byte BY_UID = 'u';
 

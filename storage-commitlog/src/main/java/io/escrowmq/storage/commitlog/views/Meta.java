@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 
-/** Single values of the database, by name. Stateless. */
+/**
+ * Encodes the named single values in the database. Stateless.
+ */
 final class Meta {
 
   // The last checkpoint, see Views.Checkpoint.
@@ -12,7 +14,7 @@ final class Meta {
   static final String POSITION = "position";
   static final String STORE_TIME = "store-time";
 
-  // Its last agreed entry, in replicated stores only, see Views.Agreed.
+  // The last replicated entry of the checkpoint, in replicated stores only.
   static final String AGREED_EPOCH = "agreed-epoch";
   static final String AGREED_INDEX = "agreed-index";
   static final String AGREED_END = "agreed-end";

@@ -6,18 +6,16 @@ import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One queue: its bounds, and the index entries of its last, unfinished block.
- *
- * <p>Three views of it exist: what the sequencer has decided, what it has staged for the next
- * application, and what was published to readers. Only the published part may be read by other
- * threads.
+ * The state of one queue: its bounds, and the index entries of its last, incomplete block. <p>The state exists in three versions: decided by the sequencer, staged for the next apply, and published to readers. Other threads may read only the published version.
  */
 public final class QueueState {
 
   private final QueueId id;
   private final long uid;
 
-  /** Of all queues: held for writing while what was staged together is published. */
+  /**
+   * Shared by all queues; write-locked while the changes that were staged together are published.
+   */
   private final StampedLock publication;
 
   private volatile long min;
@@ -30,11 +28,17 @@ public final class QueueState {
   private Change change = Change.IN_DATABASE;
   private boolean touched;
 
-  /** What the queue went through since the last checkpoints. */
+  /**
+   * Whether the queue has changed since the last checkpoints.
+   */
   private enum Change {
-    /** The database lacks something of it. */
+    /**
+     * The queue has changes that are not in the database.
+     */
     DIRTY,
-    /** It was dirty before the last checkpoint. */
+    /**
+     * The queue was dirty before the last checkpoint.
+     */
     IN_DATABASE,
     /** Nothing changed between the last two checkpoints. */
     IDLE
@@ -55,14 +59,15 @@ public final class QueueState {
     return id;
   }
 
-  /** The number that stands for the queue in keys and records: position of its first record. */
+  /**
+   * Returns the number that identifies the queue in keys and records: the position of its first record.
+   */
   public long uid() {
     return uid;
   }
 
   /**
-   * What readers may see. Who has seen what a batch did to one queue finds what it did to the
-   * others.
+   * Returns the published bounds. A reader that has seen a batch's effect on one queue also sees its effect on the others.
    */
   public QueueBounds bounds() {
     long stamp = publication.tryOptimisticRead();
@@ -83,27 +88,37 @@ public final class QueueState {
     return new QueueBounds(visibleMin, Math.max(visibleMin, max));
   }
 
-  /** The next offset to give. Sequencer only. */
+  /**
+   * Returns the next offset to assign. Sequencer only.
+   */
   public long decidedMax() {
     return decidedMax;
   }
 
-  /** Gives the next offset. Sequencer only. */
+  /**
+   * Assigns the next offset. Sequencer only.
+   */
   public long takeOffset() {
     return decidedMax++;
   }
 
-  /** True if it had a message or was given a first offset. Sequencer only. */
+  /**
+   * Returns whether the queue has had a message or was given a first offset. Sequencer only.
+   */
   public boolean hasBegun() {
     return decidedMax > 0;
   }
 
-  /** Lets a queue that has not begun do so at an offset. Sequencer only. */
+  /**
+   * Sets the first offset of a queue that has not begun. Sequencer only.
+   */
   public void begin(long firstOffset) {
     decidedMax = firstOffset;
   }
 
-  /** Takes back what was decided and not staged. Sequencer only. */
+  /**
+   * Reverts the offsets that were assigned but not staged. Sequencer only.
+   */
   void backToApplied() {
     decidedMax = stagedMax;
   }
@@ -128,7 +143,9 @@ public final class QueueState {
     stagedMax = newMax;
   }
 
-  /** Raises the minimum, at most to the maximum, never lowers it. */
+  /**
+   * Raises the minimum offset, at most to the maximum; never lowers it.
+   */
   void stageMin(long newMin) {
     stagedMin = Math.max(stagedMin, Math.min(newMin, stagedMax));
   }
@@ -138,14 +155,18 @@ public final class QueueState {
     stagedMax = firstOffset;
   }
 
-  /** True the first time since it was last clean. */
+  /**
+   * Marks the queue as dirty, and returns whether it was clean before.
+   */
   boolean makeDirty() {
     boolean first = change != Change.DIRTY;
     change = Change.DIRTY;
     return first;
   }
 
-  /** True the first time since the last publication. */
+  /**
+   * Marks the queue as touched, and returns whether this is the first time since the last publication.
+   */
   boolean makeTouched() {
     boolean first = !touched;
     touched = true;
@@ -156,19 +177,25 @@ public final class QueueState {
     change = Change.IN_DATABASE;
   }
 
-  /** Call at each checkpoint: true if nothing changed since the one before. */
+  /**
+   * Returns whether nothing has changed since the previous checkpoint. Call at each checkpoint.
+   */
   boolean isIdle() {
     boolean wasIdle = change == Change.IDLE;
     change = change == Change.DIRTY ? change : Change.IDLE;
     return wasIdle;
   }
 
-  /** True if the database has all of it, also of what was decided and not staged yet. */
+  /**
+   * Returns whether the database has the complete state, and no decided change is waiting to be staged.
+   */
   boolean isStored() {
     return change != Change.DIRTY && !touched && decidedMax == stagedMax;
   }
 
-  /** Shows readers what was staged, once the database has what left the tail. */
+  /**
+   * Publishes the staged state to readers. The blocks that left the tail must already be in the database.
+   */
   void publish() {
     touched = false;
     tail = staged;
@@ -176,7 +203,9 @@ public final class QueueState {
     min = stagedMin;
   }
 
-  /** The published tail, if it holds the offset. Look at the bounds first. */
+  /**
+   * Returns the published tail block if it covers the offset. Check the bounds first.
+   */
   @Nullable IndexBlock tailWith(long offset) {
     IndexBlock block = tail;
     return block != null && offset >= block.start() ? block : null;

@@ -19,19 +19,23 @@ import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All queues and their index. In memory are those that changed since the last checkpoint but one;
- * only the sequencer loads the others, and a reader looks them up in the database. Look-ups are
- * thread-safe; changes are the sequencer's.
+ * The view of all queues and their index. Queues that changed since the second-to-last checkpoint are cached in memory. Only the sequencer loads other queues into the cache; a reader looks them up in the database. Lookups are thread-safe; only the sequencer makes changes.
  */
 public final class Queues {
 
-  /** What a queue takes in memory beside its index entries: names, numbers and places in maps. */
+  /**
+   * The memory of a queue apart from its index entries: names, numbers and map entries.
+   */
   private static final long QUEUE_BYTES = 400;
 
-  /** Part of the heap that queues may take before a checkpoint lets go of them. */
+  /**
+   * The heap size divided by this number is the memory that queues may use before a checkpoint evicts them.
+   */
   private static final int HEAP_SHARE = 8;
 
-  /** Rows of a checkpoint that are in memory at once; a hundred thousand queues have 200 MB. */
+  /**
+   * The maximum size of the checkpoint rows that are buffered at once; a hundred thousand queues produce 200 MB.
+   */
   private static final long MOST_AT_ONCE = 4L << 20;
 
   private final ViewStore store;
@@ -39,7 +43,9 @@ public final class Queues {
   private final ConcurrentHashMap<Long, QueueState> byUid = new ConcurrentHashMap<>();
   private final StampedLock publication = new StampedLock();
 
-  /** Names of queues that have messages, but no row in the database yet, in the order of rows. */
+  /**
+   * The names of queues that have messages but no row in the database yet, in row order.
+   */
   private final ConcurrentSkipListMap<Bytes, QueueId> fresh = new ConcurrentSkipListMap<>();
 
   private final long mostBytes;
@@ -51,19 +57,25 @@ public final class Queues {
     this(store, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
   }
 
-  /** All queues; if they take more memory than this, {@link #isCrowded()} asks for a checkpoint. */
+  /**
+   * Creates the view. If the cached queues exceed the given size, {@link #isCrowded()} requests a checkpoint.
+   */
   Queues(ViewStore store, long mostBytes) {
     this.store = store;
     this.mostBytes = mostBytes;
   }
 
-  /** The queue as it is now, to be read, if it ever had a message. */
+  /**
+   * Returns the current state of the queue for reading, if the queue has ever had a message.
+   */
   public Optional<QueueState> find(QueueId id) {
     QueueState known = byName.get(id);
     return known != null ? Optional.of(known) : Optional.ofNullable(stored(id));
   }
 
-  /** The queue, to be changed, if it ever had a message. Sequencer only. */
+  /**
+   * Returns the queue for modification, if it has ever had a message. Sequencer only.
+   */
   public Optional<QueueState> use(QueueId id) {
     QueueState known = byName.get(id);
     if (known == null) {
@@ -84,7 +96,9 @@ public final class Queues {
     return name == null ? Optional.empty() : find(Keys.queueOf(name));
   }
 
-  /** The queue, created if needed. Sequencer only. */
+  /**
+   * Returns the queue, creating it if needed. Sequencer only.
+   */
   public QueueState findOrCreate(QueueId id, long uidIfNew) {
     Optional<QueueState> known = use(id);
     if (known.isPresent()) {
@@ -100,7 +114,9 @@ public final class Queues {
     return block == null ? Optional.empty() : Optional.of(block.get(offset));
   }
 
-  /** The entries from the offset to the end of its block or the limit, whichever comes first. */
+  /**
+   * Returns the entries from the offset to the end of its block or to the limit, whichever comes first.
+   */
   public List<IndexEntry> entries(QueueState queue, long from, long to) {
     IndexBlock block = block(queue, from);
     List<IndexEntry> entries = new ArrayList<>();
@@ -113,17 +129,23 @@ public final class Queues {
     return entries;
   }
 
-  /** The first visible offset stored at or after the time. */
+  /**
+   * Returns the first visible offset stored at or after the time.
+   */
   public long offsetAt(QueueState queue, long timeMs) {
     return firstFrom(queue, timeMs, IndexBlock::storeTimeMs);
   }
 
-  /** The first visible offset whose address is at or after the log position; max if none. */
+  /**
+   * Returns the first visible offset whose address is at or after the log position; the maximum offset if there is none.
+   */
   long firstAtOrAfter(QueueState queue, long position) {
     return firstFrom(queue, position, (block, offset) -> block.get(offset).position());
   }
 
-  /** Searches by something of the entries that rises with their offsets. */
+  /**
+   * Binary-searches by an attribute of the entries that increases with the offset.
+   */
   private long firstFrom(
       QueueState queue, long wanted, ToLongBiFunction<IndexBlock, Long> numberAt) {
     QueueBounds bounds = queue.bounds();
@@ -176,7 +198,7 @@ public final class Queues {
   }
 
   void stage(Effect.BodyMoved moved, Rows rows) {
-    // It may have left memory since this was decided.
+    // The queue may have been evicted since the move was decided.
     QueueState queue = use(moved.queue().id()).orElse(moved.queue());
     touch(queue);
     IndexBlock tail = tailOf(queue);
@@ -193,7 +215,9 @@ public final class Queues {
     }
   }
 
-  /** Raises the minimum of a queue because its first messages are gone. */
+  /**
+   * Raises the minimum offset of a queue whose first messages are deleted.
+   */
   void stageMin(QueueId id, long newMin) {
     use(id)
         .ifPresent(queue -> {
@@ -202,7 +226,9 @@ public final class Queues {
         });
   }
 
-  /** Shows readers what was staged, and returns the queues that changed. */
+  /**
+   * Publishes the staged changes to readers, and returns the changed queues.
+   */
   List<QueueState> publish() {
     List<QueueState> changed = touched;
     touched = new ArrayList<>();
@@ -217,7 +243,9 @@ public final class Queues {
     return changed;
   }
 
-  /** Forgets offsets that were decided and never staged. Nothing may be staged. */
+  /**
+   * Reverts the offsets that were assigned but never staged. Nothing may be staged.
+   */
   public void backToApplied() {
     for (QueueState queue : byName.values()) {
       queue.backToApplied();
@@ -229,7 +257,9 @@ public final class Queues {
     }
   }
 
-  /** Adds the rows and unfinished blocks of all queues that changed since the last time. */
+  /**
+   * Adds the rows and incomplete blocks of all queues that changed since the last checkpoint.
+   */
   void checkpoint(Rows rows) {
     for (QueueState queue : dirty) {
       rows.put(ViewFamily.QUEUES, Keys.queueByName(queue.id()), encode(queue));
@@ -242,21 +272,23 @@ public final class Queues {
       }
       queue.makeClean();
       if (rows.sizeBytes() > MOST_AT_ONCE) {
-        // Only the flush after this makes anything last, so it need not be one batch.
+        // Only the following flush makes the rows durable, so they need not be written as one
+        // batch.
         rows.write();
       }
     }
     dirty = new ArrayList<>();
   }
 
-  /** True when queues take more memory than they should before a checkpoint. */
+  /**
+   * Returns whether the cached queues exceed their memory limit, so that a checkpoint is needed.
+   */
   boolean isCrowded() {
     return bytes > mostBytes;
   }
 
   /**
-   * Lets go of queues that did not change between the last two checkpoints, or of all if there are
-   * too many. The rows of {@link #checkpoint} are in the database, and nothing was staged since.
+   * Evicts the queues that did not change between the last two checkpoints, or all stored queues if the memory limit is exceeded. The rows of {@link #checkpoint} must be in the database, with nothing staged since.
    */
   void letGo() {
     fresh.clear();
@@ -271,7 +303,9 @@ public final class Queues {
     }
   }
 
-  /** The names of all queues that were ever checkpointed or are in memory. */
+  /**
+   * Returns the names of all queues in the database or in memory.
+   */
   Set<QueueId> names() {
     Set<QueueId> names = new HashSet<>(fresh.values());
     store.scan(
@@ -287,7 +321,9 @@ public final class Queues {
     return names;
   }
 
-  /** See {@link io.escrowmq.spi.storage.MessageLog#queues}; in the order of their keys. */
+  /**
+   * See {@link io.escrowmq.spi.storage.MessageLog#queues}. The queues are returned in key order.
+   */
   public List<QueueId> names(Optional<QueueId> after, int limit) {
     byte[] from =
         after.map(id -> RowKeys.after(Keys.queueByName(id))).orElseGet(Keys::firstQueueByName);

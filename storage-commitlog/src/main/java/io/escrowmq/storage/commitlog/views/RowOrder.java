@@ -4,10 +4,7 @@ import java.util.Arrays;
 import java.util.function.IntConsumer;
 
 /**
- * Visits rows about in the unsigned order of one of their numbers: a sorted table takes rows in its
- * own order several times as fast as at random places. Keeps the memory it needs, 8 bytes for each
- * of the most rows so far, because the garbage collector answers to new arrays of this size with a
- * cycle through the whole heap. Not thread-safe.
+ * Visits rows approximately in the unsigned order of one column, because a sorted table inserts rows in key order several times faster than at random. The sort array, 8 bytes per row of the largest input so far, is reused, because allocating arrays of this size triggers a garbage collection of the whole heap. Not thread-safe.
  */
 final class RowOrder {
 

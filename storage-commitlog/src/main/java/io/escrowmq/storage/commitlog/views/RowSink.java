@@ -1,9 +1,13 @@
 package io.escrowmq.storage.commitlog.views;
 
-/** Takes rows for the database. */
+/**
+ * Receives rows for the database.
+ */
 interface RowSink {
 
-  /** The value of a row that has none. */
+  /**
+   * The value of a key-only row.
+   */
   byte[] NOTHING = new byte[0];
 
   void put(ViewFamily family, byte[] key, byte[] value);

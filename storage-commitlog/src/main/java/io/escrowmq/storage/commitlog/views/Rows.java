@@ -2,7 +2,9 @@ package io.escrowmq.storage.commitlog.views;
 
 import io.escrowmq.rocksdb.files.BatchBuffer;
 
-/** Changes of the database that are applied together. One thread. */
+/**
+ * Collects database changes that are applied atomically. Confined to one thread.
+ */
 final class Rows implements RowSink {
 
   private final ViewStore store;
@@ -30,7 +32,9 @@ final class Rows implements RowSink {
     return batch.isEmpty() ? 0 : batch.sizeBytes();
   }
 
-  /** Applies what was collected and starts anew. */
+  /**
+   * Applies the collected changes and starts an empty batch.
+   */
   void write() {
     if (!batch.isEmpty()) {
       store.write(batch.take());

@@ -9,17 +9,18 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings keys and decisions from memory to the database, which takes a second for some hundred
- * thousand: all but the last of them in the background before a checkpoint, so that the checkpoint
- * itself is short. Until the database is flushed this changes nothing of what survives. The
- * sequencer's, but for its own thread.
+ * Moves buffered keys and decisions from memory to the database, which takes a second per few hundred thousand rows. Most rows are moved in the background before a checkpoint, so that the checkpoint itself is short. This has no effect on durability until the database is flushed. Confined to the sequencer, except for the worker thread.
  */
 final class Settling implements AutoCloseable {
 
-  /** What a checkpoint may have to bring along: about 10 ms. */
+  /**
+   * The number of rows that may be left for the checkpoint itself, which takes about 10 ms.
+   */
   private static final int FEW = 8192;
 
-  /** If more comes than can be brought away, the checkpoint takes what is left. */
+  /**
+   * If rows arrive faster than they are moved, the checkpoint writes the remainder after this many rounds.
+   */
   private static final int MOST_ROUNDS = 3;
 
   private static final int ROWS_PER_WRITE = 512;
@@ -32,7 +33,7 @@ final class Settling implements AutoCloseable {
           Thread.ofPlatform().daemon().name("commitlog-views").factory());
 
   /**
-   * Of whoever brings rows away: the worker, or the sequencer when the worker has nothing to do.
+   * Used by the worker, or by the sequencer while the worker is idle.
    */
   private final RowOrder order = new RowOrder();
 
@@ -45,7 +46,9 @@ final class Settling implements AutoCloseable {
     this.holds = holds;
   }
 
-  /** True when memory should not take many more, and then until a checkpoint. */
+  /**
+   * Returns true from the moment the buffers are half full until the next checkpoint.
+   */
   boolean isCrowded() {
     return running != null
         || keys.young().current().isCrowded()
@@ -53,9 +56,8 @@ final class Settling implements AutoCloseable {
   }
 
   /**
-   * Begins or goes on to bring away what is in memory. Nothing may be staged.
-   *
-   * @return true if little is left
+   * Starts or continues moving the buffered rows. Nothing may be staged.
+   * @return true if few rows are left, or the maximum number of rounds is reached
    */
   boolean advance(Rows rows) {
     if (running != null) {
@@ -74,7 +76,9 @@ final class Settling implements AutoCloseable {
     return false;
   }
 
-  /** Brings away everything, on the caller's thread. Nothing may be staged. */
+  /**
+   * Moves all buffered rows, on the caller's thread. Nothing may be staged.
+   */
   void complete(Rows rows) {
     finish(rows);
     store(keys.young().current(), holds.youngDecisions().current());
@@ -86,7 +90,7 @@ final class Settling implements AutoCloseable {
   @Override
   public void close() {
     worker.shutdown();
-    Threads.awaitEnd(worker, "bringing rows to the views");
+    Threads.awaitEnd(worker, "writing buffered rows to the views");
   }
 
   private int left() {
@@ -100,7 +104,9 @@ final class Settling implements AutoCloseable {
     }
   }
 
-  /** Waits for what is under way. */
+  /**
+   * Waits for the running round.
+   */
   private void finish(Rows rows) {
     Future<?> begun = running;
     if (begun == null) {
@@ -111,10 +117,10 @@ final class Settling implements AutoCloseable {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof StorageException cause
           ? cause
-          : new IllegalStateException("bringing rows to the views failed", e.getCause());
+          : new IllegalStateException("writing buffered rows to the views failed", e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while rows went to the views", e);
+      throw new IllegalStateException("interrupted while writing buffered rows to the views", e);
     }
     running = null;
     keys.young().dropSealed();
@@ -122,7 +128,9 @@ final class Settling implements AutoCloseable {
     rows.write();
   }
 
-  /** Writes rows to the database, some at a time: the sequencer's own must not wait for long. */
+  /**
+   * Writes rows to the database in small batches, so that the sequencer's writes are not delayed for long.
+   */
   private static final class RowStream implements RowSink, AutoCloseable {
 
     private final Rows rows;

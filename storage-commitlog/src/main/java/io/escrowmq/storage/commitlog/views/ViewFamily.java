@@ -2,7 +2,9 @@ package io.escrowmq.storage.commitlog.views;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** The column families. The names are stored: never change one. */
+/**
+ * The column families. The names are persisted and must never change.
+ */
 enum ViewFamily {
   /** Checkpoint position and other single values. */
   META("default", false),
@@ -38,14 +40,15 @@ enum ViewFamily {
   }
 
   /**
-   * True if rows come at random places and stay as they are: then whole files are merged when there
-   * are several of a size, instead of again and again with all that is there.
+   * Returns whether rows are inserted at random keys and never updated. Such a family uses universal compaction, which merges files of similar size instead of repeatedly rewriting all data.
    */
   boolean scattered() {
     return this == KEYS || this == DECIDED;
   }
 
-  /** True if single keys are looked up, so that Bloom filters pay. */
+  /**
+   * Returns whether the family serves point lookups, for which Bloom filters are worthwhile.
+   */
   boolean pointReads() {
     return pointReads;
   }

@@ -37,12 +37,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The one owner of the embedded database and of every native object. Reads are thread-safe and
- * refuse to touch a closed database; one thread writes.
- *
- * <p>There is no write-ahead log, and memory is written to files only by {@link #startFlush()}:
- * what is on disk is always the state of one moment, the last checkpoint. A flush that fails ends
- * all writing until the database is opened again; reads go on.
+ * The sole owner of the embedded database and of all native objects. Reads are thread-safe and fail if the database is closed; one thread writes. <p>There is no write-ahead log, and memtables are written to files only by {@link #startFlush()}, so the files always contain exactly the last checkpoint. A failed flush stops all writes until the database is reopened; reads continue.
  */
 public final class ViewStore implements AutoCloseable {
 
@@ -52,18 +47,22 @@ public final class ViewStore implements AutoCloseable {
   private static final int BLOOM_BITS_PER_KEY = 10;
   private static final int MEMORY_TABLES = 6;
 
-  /** What must stay free beside the files of a flush: for manifests and the library's own log. */
+  /**
+   * The space that must stay free in addition to the files of a flush, for manifests and RocksDB's own log.
+   */
   private static final long SPARE_BYTES = 8L << 20;
 
   private static final String NO_SPACE = "No space left";
 
   private static final long MOST_LIBRARY_LOG_BYTES = 1L << 20;
 
-  /** Files of a family that is not merged for lack of room may pile up, but never stop writers. */
+  /**
+   * Files may pile up in a family that cannot be compacted for lack of space, but must never stall writers.
+   */
   private static final int NO_STOP = 1 << 20;
 
   /**
-   * Of scattered rows. Each file more is a Bloom filter more to ask, each merge writes them all.
+   * For families with scattered keys. Each additional file is another Bloom filter to check, and each compaction rewrites all files.
    */
   private static final int FILES_BEFORE_MERGE = 10;
 
@@ -137,9 +136,8 @@ public final class ViewStore implements AutoCloseable {
 
   /**
    * Opens the database, creating it if it does not exist.
-   *
-   * @throws StorageException.Corrupt if the library refuses the files
-   * @throws StorageException.Unavailable if they cannot be read or there is no room
+   * @throws StorageException.Corrupt if RocksDB rejects the files
+   * @throws StorageException.Unavailable if the files cannot be read or the disk is full
    */
   public static ViewStore open(Path directory) {
     try {
@@ -148,7 +146,7 @@ public final class ViewStore implements AutoCloseable {
     } catch (IOException e) {
       throw unopened(directory, e);
     } catch (RocksDBException e) {
-      // What fails while a database is opened has lost its code on the way, but not its words.
+      // An error during opening loses its status code, but keeps its message.
       if (String.valueOf(e.getMessage()).contains(NO_SPACE)) {
         throw unopened(directory, e);
       }
@@ -164,7 +162,9 @@ public final class ViewStore implements AutoCloseable {
         e);
   }
 
-  /** Throws {@code Closed} if it is, for answers that need no look into the database. */
+  /**
+   * Throws {@code Closed} if the database is closed; for reads that are served without the database.
+   */
   void requireOpen() {
     families.enter().close();
   }
@@ -173,17 +173,23 @@ public final class ViewStore implements AutoCloseable {
     return new StoredTables<>(families, ViewFamily.ROWS);
   }
 
-  /** The value, or null if there is none. */
+  /**
+   * Returns the value, or null if there is none.
+   */
   byte @Nullable [] get(ViewFamily family, byte[] key) {
     return families.get(family, key);
   }
 
-  /** Visits rows in key order from the first key that is not less. */
+  /**
+   * Visits rows in key order, starting at the given key.
+   */
   void scan(ViewFamily family, byte[] from, RowVisitor visitor) {
     families.scan(family, from, visitor);
   }
 
-  /** The last key of the family that is less than or equal, or null. */
+  /**
+   * Returns the greatest key of the family that is less than or equal to the given key, or null.
+   */
   byte @Nullable [] floorKey(ViewFamily family, byte[] key) {
     try (Visit _ = families.enter();
         RocksIterator rows = database.newIterator(families.handle(family))) {
@@ -191,7 +197,8 @@ public final class ViewStore implements AutoCloseable {
       if (rows.isValid()) {
         return rows.key();
       }
-      // An iterator that could not read is not valid either: that is not "there is none".
+      // An iterator is also invalid after a read error, which must not be mistaken for a missing
+      // key.
       rows.status();
       return null;
     } catch (RocksDBException e) {
@@ -213,7 +220,9 @@ public final class ViewStore implements AutoCloseable {
     }
   }
 
-  /** Begins to write everything in memory to files, as one atomic state; returns at once. */
+  /**
+   * Starts an atomic flush of all memtables, and returns immediately.
+   */
   void startFlush() {
     flush(false);
   }
@@ -222,28 +231,36 @@ public final class ViewStore implements AutoCloseable {
     flush(true);
   }
 
-  /** Says how much room the file system has. */
+  /**
+   * Records the free space of the file system.
+   */
   public void noteRoom(long bytes) {
     usableBytes = bytes;
     merges.set(Math.max(bytes - memoryTableBytes() - SPARE_BYTES, 0));
   }
 
-  /** True if a flush of everything in memory will find room. */
+  /**
+   * Returns whether the disk has space for a flush of all memtables.
+   */
   public boolean hasRoomForFlush() {
     return usableBytes >= memoryTableBytes() + SPARE_BYTES;
   }
 
-  /** Throws if a flush failed in the background: nothing can be applied any more. One thread. */
+  /**
+   * Throws if a background flush has failed, after which nothing can be applied. For one thread.
+   */
   public void checkWritable() {
     long errors = backgroundErrors();
     if (errors != errorsSeen) {
       errorsSeen = errors;
-      // Changes nothing, but is refused where every other write would be.
+      // An empty write changes nothing, but fails whenever any other write would.
       write(new BatchBuffer().take());
     }
   }
 
-  /** Number of failures in the background so far. */
+  /**
+   * Returns the number of background errors so far.
+   */
   public long backgroundErrors() {
     return property(ViewFamily.META, "rocksdb.background-errors");
   }
@@ -252,7 +269,9 @@ public final class ViewStore implements AutoCloseable {
     return sum("rocksdb.num-immutable-mem-table") > 0;
   }
 
-  /** Bytes of native memory in use: memory tables, table readers, block cache. */
+  /**
+   * Returns the native memory in use, in bytes: memtables, table readers and block cache.
+   */
   long memoryBytes() {
     return memoryTableBytes()
         + sum("rocksdb.estimate-table-readers-mem")
@@ -263,7 +282,9 @@ public final class ViewStore implements AutoCloseable {
     return sum("rocksdb.total-sst-files-size");
   }
 
-  /** Makes a database of the files of the last flush, with links to them. */
+  /**
+   * Creates a database in the directory from hard links to the files of the last flush.
+   */
   public void linkFiles(Path directory) throws IOException {
     try (Visit _ = families.enter()) {
       FlushedFiles.link(database, directory);
@@ -272,12 +293,16 @@ public final class ViewStore implements AutoCloseable {
     }
   }
 
-  /** What the database calls the family in a batch. */
+  /**
+   * Returns the id of the family in a write batch.
+   */
   int idOf(ViewFamily family) {
     return families.number(family);
   }
 
-  /** Closes the database without writing anything more. Waits for reads under way. Idempotent. */
+  /**
+   * Closes the database without flushing. Waits for reads in progress. Idempotent.
+   */
   @Override
   public void close() {
     families.close(() -> {}, this::closeDatabase);

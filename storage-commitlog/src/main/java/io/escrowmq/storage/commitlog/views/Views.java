@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Everything that can be asked about a store, derived from its log. Look-ups through the parts are
- * thread-safe; staging, publishing and checkpoints belong to the sequencer's thread.
+ * All queryable state of a store, derived from its log. Lookups through the components are thread-safe; staging, publishing and checkpoints are confined to the sequencer thread.
  */
 public final class Views implements AutoCloseable {
 
@@ -41,8 +40,7 @@ public final class Views implements AutoCloseable {
 
   /**
    * Opens the views as of the last checkpoint.
-   *
-   * @param segmentOf base position of the segment that holds a log position
+   * @param segmentOf returns the base position of the segment that contains a log position
    */
   public static Views open(Path directory, LongUnaryOperator segmentOf) {
     ViewStore store = ViewStore.open(directory);
@@ -74,17 +72,23 @@ public final class Views implements AutoCloseable {
     return keys;
   }
 
-  /** The oldest part of everything. */
+  /**
+   * Returns the operations that retention needs.
+   */
   public Expiry expiry() {
     return new Expiry(store, this, rows);
   }
 
-  /** What the members of a replicated store have agreed to forget, as far as it was applied. */
+  /**
+   * Returns the latest applied expiry of a replicated store.
+   */
   public Effect.Expired lastExpired() {
     return lastExpired;
   }
 
-  /** The checkpoint found when opening. */
+  /**
+   * Returns the last checkpoint recorded in the database.
+   */
   public Checkpoint lastCheckpoint() {
     return new Checkpoint(
         Meta.number(store, Meta.STORE_ID, 0),
@@ -97,35 +101,39 @@ public final class Views implements AutoCloseable {
   }
 
   /**
-   * What a checkpoint says of itself.
-   *
-   * @param storeId 0 if there never was a checkpoint
-   * @param position end of the log that the views reflect
-   * @param storeTimeMs store time of the last frame before it
-   * @param agreed the last agreed entry before it, if others decide too
+   * The metadata of a checkpoint.
+   * @param storeId 0 if there has never been a checkpoint
+   * @param position the log position up to which the views are up to date
+   * @param storeTimeMs the store time of the last frame before the position
+   * @param agreed the last replicated entry before the position, in a replicated store
    */
   public record Checkpoint(long storeId, long position, long storeTimeMs, Agreed agreed) {
 
-    /** That of a single node. */
+    /**
+     * Creates the checkpoint of a single node.
+     */
     public Checkpoint(long storeId, long position, long storeTimeMs) {
       this(storeId, position, storeTimeMs, Agreed.NONE);
     }
   }
 
   /**
-   * An entry of the log that the members of a replicated store agree on.
-   *
-   * @param epoch leadership under which it was agreed
-   * @param index its number, 0 for none
-   * @param end position of the store's log that it left; the log itself may have more
+   * A committed entry of the consensus log of a replicated store.
+   * @param epoch the leader epoch in which the entry was committed
+   * @param index the entry's index; 0 for none
+   * @param end the position of the store's log after the entry; the log itself may be longer
    */
   public record Agreed(long epoch, long index, long end) {
 
-    /** Before the first entry, and for a store of one node. */
+    /**
+     * The value before the first entry, and for a single node.
+     */
     public static final Agreed NONE = new Agreed(0, 0, 0);
   }
 
-  /** Collects an effect. Nobody sees it before {@link #publish()}. */
+  /**
+   * Stages an effect, which is invisible until {@link #publish()}.
+   */
   public void stage(Effect effect) {
     switch (effect) {
       case Effect.Visible visible -> stageVisible(visible);
@@ -166,7 +174,9 @@ public final class Views implements AutoCloseable {
     }
   }
 
-  /** Makes everything staged visible to readers, and says which queues have new messages. */
+  /**
+   * Makes all staged effects visible to readers, and returns the queues that have new messages.
+   */
   public Map<QueueId, Long> publish() {
     holds.beforeWrite(rows);
     keys.young().current().show();
@@ -180,30 +190,31 @@ public final class Views implements AutoCloseable {
     return grown;
   }
 
-  /** True if something changed since the last checkpoint that is not in the log's length. */
+  /**
+   * Returns whether rows were written since the last checkpoint; this covers changes that do not extend the log.
+   */
   public boolean isChanged() {
     return rowBytes > 0;
   }
 
-  /** True when memory should not take much more before a checkpoint. */
+  /**
+   * Returns whether memory use requires a checkpoint soon.
+   */
   public boolean isCrowded() {
     return rowBytes >= MOST_BYTES || settling.isCrowded() || queues.isCrowded();
   }
 
   /**
-   * Brings into the database what takes long, in the background. Nothing may be staged.
-   *
-   * @return false if a checkpoint would still take long: call again
+   * Moves the buffered rows to the database in the background. Nothing may be staged.
+   * @return false if a checkpoint would still be slow; call again later
    */
   public boolean isReadyForCheckpoint() {
     return settling.advance(rows);
   }
 
   /**
-   * Adds what is only in memory and begins to write everything to files. Nothing may be staged. The
-   * log must be durable up to the position.
-   *
-   * @param wait true to return only when the files are written
+   * Writes the in-memory state to the database and starts a flush. Nothing may be staged. The log must be durable up to the checkpoint's position.
+   * @param wait whether to return only when the files are written
    */
   public void checkpoint(Checkpoint checkpoint, boolean wait) {
     settling.complete(rows);
@@ -237,7 +248,9 @@ public final class Views implements AutoCloseable {
         "holds", holds.counts().values().stream().mapToLong(Long::longValue).sum());
   }
 
-  /** Closes the database; what was not checkpointed is rebuilt from the log. */
+  /**
+   * Closes the database. Changes since the last checkpoint are rebuilt from the log.
+   */
   @Override
   public void close() {
     settling.close();

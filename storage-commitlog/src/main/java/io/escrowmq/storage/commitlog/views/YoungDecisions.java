@@ -9,8 +9,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decisions that are not in the database yet. Changes are the sequencer's; look-ups are thread-safe
- * and see what was shown.
+ * Buffers the decisions that are not in the database yet. Only the sequencer makes changes; lookups are thread-safe and see the published rows.
  */
 final class YoungDecisions {
 
@@ -22,7 +21,9 @@ final class YoungDecisions {
   private static final int OFFSET = 2;
   private static final int POSITION = 3;
 
-  /** Time of the decision, times two, plus one if it was a release; -1 if it was forgotten. */
+  /**
+   * The time of the decision times two, plus one for a release; -1 if the decision was deleted.
+   */
   private static final int TIME = 4;
 
   private static final int WORDS = 5;
@@ -32,10 +33,14 @@ final class YoungDecisions {
       new Generations(() -> YoungRows.hashed(WORDS, MOST, SLOTS));
   private final List<Forgotten> underWay = new ArrayList<>();
 
-  /** A decision that was forgotten while it was on its way into the database. */
+  /**
+   * A decision that was deleted while it was being written to the database.
+   */
   private record Forgotten(HoldId id, Decision decision) {}
 
-  /** What was decided about the id, if it is here. */
+  /**
+   * Returns the buffered decision for the id, or null.
+   */
   @Nullable Decision find(HoldId id) {
     Decision[] found = new Decision[1];
     generations.find(
@@ -49,7 +54,9 @@ final class YoungDecisions {
     return found[0];
   }
 
-  /** Visits all, in no order; one may be visited twice. */
+  /**
+   * Visits all decisions in no particular order; a decision may be visited twice.
+   */
   void forEach(BiConsumer<HoldId, Decision> visitor) {
     generations.forEach((rows, row) -> {
       if (rows.get(row, TIME) != FORGOTTEN) {
@@ -65,7 +72,9 @@ final class YoungDecisions {
     return found[0];
   }
 
-  /** Adds a decision; false if there is no room. Seen after {@link YoungRows#show()}. */
+  /**
+   * Adds a decision, which is visible after {@link YoungRows#show()}. Returns false if the buffer is full.
+   */
   boolean add(HoldId id, Decision decision) {
     YoungRows rows = generations.current();
     if (rows.isFull()) {
@@ -81,7 +90,9 @@ final class YoungDecisions {
     return true;
   }
 
-  /** Forgets an expired decision, if it is here. */
+  /**
+   * Deletes an expired decision, if it is buffered.
+   */
   void forget(HoldId id, Decision decision) {
     forgetIn(generations.current(), id);
     YoungRows sealed = generations.sealed();
@@ -94,7 +105,9 @@ final class YoungDecisions {
     return generations;
   }
 
-  /** The sealed ones are in the database: takes those out again that were forgotten meanwhile. */
+  /**
+   * Drops the sealed rows once they are in the database, and deletes there the decisions that were deleted meanwhile.
+   */
   void dropSealed(BiConsumer<HoldId, Decision> forgotten) {
     generations.dropSealed();
     underWay.forEach(gone -> forgotten.accept(gone.id(), gone.decision()));

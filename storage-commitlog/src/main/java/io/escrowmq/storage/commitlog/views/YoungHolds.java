@@ -13,17 +13,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Live holds that are not in the database yet. Most transactions are decided within milliseconds:
- * they never get there, and nobody has to delete them. The others follow when this many newer ones
- * have come, or at the next checkpoint, which is what a restart begins with.
- *
- * <p>Changes are staged by the sequencer and shown in an order in which every reader that looks
- * here first and in the database second finds a hold that is live: new ones before the database is
- * written, those that went into it or were decided after that. Look-ups are thread-safe.
+ * Buffers the live holds that are not in the database yet. Most transactions are decided within milliseconds, so their holds never reach the database and need no deletion. The other holds are written when {@link #MOST} newer ones have arrived, or at the next checkpoint, from which a restart begins. <p>The sequencer stages changes and publishes them in an order that lets a reader, which checks here first and the database second, find every live hold: new holds are added before the database write, and evicted or decided holds are removed after it. Lookups are thread-safe.
  */
 final class YoungHolds {
 
-  /** A checkpoint writes all of them at once: about 15 ms for this many. */
+  /**
+   * A checkpoint writes all buffered holds at once, which takes about 15 ms for this many.
+   */
   static final int MOST = 8192;
 
   private final ConcurrentHashMap<HoldId, HoldRow> shown = new ConcurrentHashMap<>();
@@ -35,7 +31,9 @@ final class YoungHolds {
     return shown.get(id);
   }
 
-  /** Visits those of a kind, in no order. */
+  /**
+   * Visits the holds of a kind, in no particular order.
+   */
   void forEach(HoldKind kind, BiConsumer<HoldId, HoldRow> visitor) {
     shown.forEach((id, row) -> {
       if (row.entry().kind() == kind) {
@@ -44,7 +42,9 @@ final class YoungHolds {
     });
   }
 
-  /** True if the hold is here once everything staged is shown. Sequencer only. */
+  /**
+   * Returns whether the hold is buffered once all staged changes are published. Sequencer only.
+   */
   boolean isHere(HoldId id) {
     Optional<HoldRow> change = staged.get(id);
     return change == null ? shown.containsKey(id) : change.isPresent();
@@ -55,24 +55,29 @@ final class YoungHolds {
     oldestFirst.add(id);
   }
 
-  /** Stages a change of a hold that is here. */
+  /**
+   * Stages a change of a buffered hold.
+   */
   void replace(HoldId id, HoldRow row) {
     staged.put(id, Optional.of(row));
   }
 
-  /** Stages the end of a hold that is here. */
+  /**
+   * Stages the removal of a buffered hold.
+   */
   void remove(HoldId id) {
     staged.put(id, Optional.empty());
   }
 
-  /** Shows the new ones. The first step of publishing. */
+  /**
+   * Publishes the new holds. This is the first step of publishing.
+   */
   void showNew() {
     staged.forEach((id, row) -> row.ifPresent(live -> shown.put(id, live)));
   }
 
   /**
-   * Gives those that must go to the database now: all, or the oldest of too many. The second step
-   * of publishing.
+   * Passes on the holds that must be written to the database: all of them, or the oldest beyond the limit. This is the second step of publishing.
    */
   void evict(boolean all, BiConsumer<HoldId, HoldRow> database) {
     int stay = all ? 0 : MOST;
@@ -85,7 +90,9 @@ final class YoungHolds {
     }
   }
 
-  /** Hides what the database has or what was decided. The last step, after the database's write. */
+  /**
+   * Removes the holds that were evicted or decided. This is the last step, after the database write.
+   */
   void hideOld() {
     staged.forEach((id, row) -> {
       if (row.isEmpty()) {

@@ -8,11 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys with one hash that are not in the database yet, in the order of a search, a few hundred
- * at a time: a key that a hundred thousand messages have must not cost a hundred thousand rows for
- * each page. Messages come in the order of their times, so a page begins where the one before
- * ended. Only in a store that older messages are copied to all rows are looked at. One search, one
- * thread.
+ * Iterates in search order over the buffered keys with one hash, a few hundred at a time, so that a key shared by a hundred thousand messages does not cost a hundred thousand rows per page. Messages arrive in time order, so a page starts where the previous one ended. All rows are examined only in a store into which older messages are being copied. One instance per search; not thread-safe.
  */
 final class YoungKeys {
 
@@ -26,7 +22,9 @@ final class YoungKeys {
   private boolean more = true;
   private long looked;
 
-  /** Begins a search at the first key that may be found. */
+  /**
+   * Starts a search at the first key that may match.
+   */
   YoungKeys(List<YoungRows> generations, long hash, long fromMs, byte[] from) {
     this.generations = generations;
     this.hash = hash;
@@ -34,7 +32,9 @@ final class YoungKeys {
     this.from = from;
   }
 
-  /** The next key, or null if there is none. */
+  /**
+   * Returns the next key, or null if there is none.
+   */
   byte @Nullable [] peek() {
     if (next.isEmpty() && more) {
       collect();
@@ -42,12 +42,16 @@ final class YoungKeys {
     return next.isEmpty() ? null : next.first();
   }
 
-  /** Goes on to the one after that. */
+  /**
+   * Advances to the following key.
+   */
   void skip() {
     next.pollFirst();
   }
 
-  /** Rows with the hash that were looked at so far. */
+  /**
+   * Returns the number of rows with the hash that have been examined so far.
+   */
   long looked() {
     return looked;
   }
@@ -106,7 +110,9 @@ final class YoungKeys {
     }
   }
 
-  /** Number of the first rows that a search from here on may find. */
+  /**
+   * Returns the number of leading rows that the rest of the search may still match.
+   */
   private int notNewer(YoungRows rows, int shown) {
     int low = 0;
     int high = shown;

@@ -4,19 +4,20 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Rows of a few numbers each, in the order they came, found by a hash. They are kept in arrays,
- * because a sorted table of the database takes ten times as long for a row at a random place. Rows
- * that are looked for often have a hash table; others are searched for, a million in a millisecond
- * or two. The sequencer adds; look-ups are thread-safe and see what was shown.
+ * Buffers rows of a few longs each, in insertion order, and finds them by a hash. The rows are kept in arrays, because inserting a row at a random key into a sorted database table takes ten times as long. Frequently queried buffers have a hash table; others are scanned, at a million rows in a millisecond or two. Only the sequencer adds rows; lookups are thread-safe and see the published rows.
  */
 final class YoungRows {
 
-  /** Rows of one array, number by number: 192 KiB for rows of three. */
+  /**
+   * The number of rows per array, stored column by column: 192 KiB for rows of three columns.
+   */
   private static final int CHUNK = 1 << 13;
 
   private static final int CHUNK_BITS = Integer.numberOfTrailingZeros(CHUNK);
 
-  /** Slots of one part of a hash table: 256 KiB. */
+  /**
+   * The number of slots in one part of the hash table: 256 KiB.
+   */
   private static final int PART = 1 << 16;
 
   private static final int PART_BITS = Integer.numberOfTrailingZeros(PART);
@@ -25,7 +26,9 @@ final class YoungRows {
   private final int words;
   private final long[][] chunks;
 
-  /** The newest row of each slot of the hash table, in parts for the reason of {@link RowOrder}. */
+  /**
+   * The newest row of each hash slot, split into parts to avoid large arrays; see {@link RowOrder}.
+   */
   private final AtomicIntegerArray[] newest;
 
   private final int hashShift;
@@ -33,7 +36,9 @@ final class YoungRows {
   private volatile int shown;
   private volatile boolean sorted = true;
 
-  /** Sees the number of a row; false ends the search. */
+  /**
+   * Visits a row index; returns false to end the search.
+   */
   @FunctionalInterface
   interface RowVisitor {
     boolean row(int row);
@@ -48,18 +53,22 @@ final class YoungRows {
   }
 
   /**
-   * No rows of so many numbers, and a hash table with slots for them, a power of two from 65,536.
+   * Creates an empty buffer with a hash table, whose number of slots must be a power of two of at least 65,536.
    */
   static YoungRows hashed(int words, int most, int slots) {
     return new YoungRows(words, most, slots);
   }
 
-  /** No rows of so many numbers, of which the first must be what they are found by. */
+  /**
+   * Creates an empty buffer without a hash table; the first column must be the hash.
+   */
   static YoungRows plain(int words, int most) {
     return new YoungRows(words, most, 0);
   }
 
-  /** Rows, also those not shown yet. The sequencer's. */
+  /**
+   * Returns the number of rows, including unpublished ones. Sequencer only.
+   */
   int size() {
     return size;
   }
@@ -68,12 +77,16 @@ final class YoungRows {
     return size == chunks.length * CHUNK;
   }
 
-  /** True when half of what there may be is there. */
+  /**
+   * Returns whether more than half of the capacity is used.
+   */
   boolean isCrowded() {
     return size > chunks.length * CHUNK / 2;
   }
 
-  /** Adds a row that nobody sees before {@link #show()}. */
+  /**
+   * Adds a row, which is invisible until {@link #show()}.
+   */
   void add(long hash, long... numbers) {
     long[] chunk = chunks[size >> CHUNK_BITS];
     if (chunk == null) {
@@ -93,12 +106,16 @@ final class YoungRows {
     }
   }
 
-  /** Says that a row is about to be added which belongs before others. */
+  /**
+   * Records that the next row sorts before earlier rows.
+   */
   void addsOutOfOrder() {
     sorted = false;
   }
 
-  /** False if {@link #addsOutOfOrder()} was called before the rows of {@link #shown()} were. */
+  /**
+   * Returns false if {@link #addsOutOfOrder()} was called before the rows of {@link #shown()} were published.
+   */
   boolean isSorted() {
     return sorted;
   }
@@ -115,27 +132,37 @@ final class YoungRows {
     return chunks[row >> CHUNK_BITS][word * CHUNK + (row & CHUNK - 1)];
   }
 
-  /** Changes a number of a row. The sequencer's. */
+  /**
+   * Changes one column of a row. Sequencer only.
+   */
   void set(int row, int word, long number) {
     chunks[row >> CHUNK_BITS][word * CHUNK + (row & CHUNK - 1)] = number;
   }
 
-  /** Visits shown rows that may have the hash, the latest first. */
+  /**
+   * Visits the published rows that may have the hash, newest first.
+   */
   void find(long hash, RowVisitor visitor) {
     search(hash, shown, visitor);
   }
 
-  /** Visits the first {@code end} rows as far as they may have the hash, the latest first. */
+  /**
+   * Visits those of the first {@code end} rows that may have the hash, newest first.
+   */
   void findBefore(int end, long hash, RowVisitor visitor) {
     search(hash, end, visitor);
   }
 
-  /** Visits all rows that may have the hash, the latest first. The sequencer's. */
+  /**
+   * Visits all rows that may have the hash, newest first. Sequencer only.
+   */
   void findAll(long hash, RowVisitor visitor) {
     search(hash, size, visitor);
   }
 
-  /** Visits shown rows in the order they came. */
+  /**
+   * Visits the published rows in insertion order.
+   */
   void forEach(RowVisitor visitor) {
     int end = shown;
     int row = 0;

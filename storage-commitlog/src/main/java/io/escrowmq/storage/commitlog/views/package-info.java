@@ -1,10 +1,5 @@
 /**
- * What the log means: queues, holds, tables and the key index, kept in one embedded RocksDB whose
- * only owner is {@code ViewStore}.
- *
- * <p>Start at {@code Views}: it applies the {@code Effect}s of decided frames and writes
- * checkpoints. Everything here can be rebuilt from the log; the database is flushed only at a
- * checkpoint, so that on disk it always equals the log up to exactly one position.
+ * The state derived from the log: queues, holds, tables and the key index, stored in one embedded RocksDB that only {@code ViewStore} owns. <p>Start at {@link Views}, which applies each {@link Effect} of the decided frames and writes checkpoints. All state here can be rebuilt from the log. The database is flushed only at a checkpoint, so its files always match the log up to exactly one position.
  */
 @NullMarked
 package io.escrowmq.storage.commitlog.views;

@@ -1,12 +1,13 @@
 package io.escrowmq.storage.jdbc.buckets;
 
 /**
- * A part of the visible messages and of their keys, in tables of its own, that the retention drops
- * whole: from the first position to before the end. Numbers rise by one from bucket to bucket.
+ * A partition of the visible messages and their keys, in separate tables that retention drops as a whole. It covers the positions from {@code first} (inclusive) to {@code end} (exclusive). Bucket numbers are consecutive.
  */
 public record Bucket(int no, long first, long end) {
 
-  /** Positions of each bucket after the first: more than there will be messages. */
+  /**
+   * The number of positions in each bucket after the first, which exceeds the number of messages that it will ever hold.
+   */
   static final long SPAN = 100_000_000_000L;
 
   public String messages() {
@@ -25,7 +26,9 @@ public record Bucket(int no, long first, long end) {
     return position >= first && position < end;
   }
 
-  /** True if a store that has given out this position adds nothing here any more. */
+  /**
+   * Whether the bucket receives no more messages once the store has assigned the given position.
+   */
   boolean isSealed(long lastPosition) {
     return end <= lastPosition + 1;
   }

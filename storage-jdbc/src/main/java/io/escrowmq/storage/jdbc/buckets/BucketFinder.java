@@ -10,9 +10,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * In which bucket offsets of queues were found, so that whoever reads on from there asks one table
- * and not all. Positions rise with the offsets of a queue: nothing behind an offset is in an older
- * bucket. Forgets everything when it becomes too much. Thread-safe.
+ * Remembers the buckets in which queue offsets were found, so that a read from a later offset queries one table instead of all. Positions increase with a queue's offsets, so no later message is in an older bucket. The cache is cleared when it exceeds its limit. Thread-safe.
  */
 public final class BucketFinder {
 
@@ -27,7 +25,9 @@ public final class BucketFinder {
     this.buckets = buckets;
   }
 
-  /** The bucket that an offset is in, or that is the last one before it that is known of. */
+  /**
+   * Returns the bucket that contains the offset, or the last known bucket before it.
+   */
   public Optional<Bucket> of(QueueId queue, long offset) {
     List<Bucket> all = buckets.all();
     if (all.size() == 1) {
@@ -40,7 +40,9 @@ public final class BucketFinder {
         : all.stream().filter(bucket -> bucket.no() == entry.getValue()).findFirst();
   }
 
-  /** An offset was found at a position. */
+  /**
+   * Records that an offset was found at a position.
+   */
   public void found(QueueId queue, long offset, long position) {
     Optional<Bucket> bucket = buckets.of(position);
     if (bucket.isEmpty()) {
@@ -53,7 +55,7 @@ public final class BucketFinder {
     if (entry != null && entry.getValue() == no) {
       return;
     }
-    // Of a bucket, the smallest offset is enough.
+    // The smallest offset of each bucket is sufficient.
     Map.Entry<Long, Integer> next = known.higherEntry(offset);
     if (next != null && next.getValue() == no) {
       known.remove(next.getKey());

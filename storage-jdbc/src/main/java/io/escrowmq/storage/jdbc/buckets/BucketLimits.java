@@ -3,11 +3,9 @@ package io.escrowmq.storage.jdbc.buckets;
 import io.escrowmq.spi.storage.RetentionPolicy;
 
 /**
- * How much goes into a bucket: so little that the retention need not keep much more than it should,
- * and so much that there are some dozens of buckets at most.
- *
- * @param bucketBytes wanted size of the messages of a bucket
- * @param policy what the retention may forget
+ * Determines the size of buckets: small enough that retention does not keep much more than it should, and large enough that there are at most a few dozen buckets.
+ * @param bucketBytes the configured size of a bucket's messages
+ * @param policy the retention policy
  */
 public record BucketLimits(long bucketBytes, RetentionPolicy policy) {
 
@@ -15,23 +13,31 @@ public record BucketLimits(long bucketBytes, RetentionPolicy policy) {
   private static final int PARTS = 8;
   private static final int MOST_FULL_BUCKETS = 24;
 
-  /** Message bytes for a bucket of a store that has this many. */
+  /**
+   * Returns the target size of a bucket, in message bytes, for a store of the given size.
+   */
   public long bytes(long visibleBytes) {
     long wanted = Math.max(bucketBytes, visibleBytes / MOST_FULL_BUCKETS);
     return Math.min(wanted, Math.max(LEAST_BYTES, policy.maxBytes() / PARTS));
   }
 
-  /** The time between the oldest and the newest message of a bucket. */
+  /**
+   * Returns the maximum time between the oldest and the newest message of a bucket.
+   */
   public long spanMs() {
     return policy.maxAge().toMillis() / PARTS;
   }
 
-  /** Age at which messages go one by one although their bucket could go whole some time later. */
+  /**
+   * Returns the age at which messages are deleted individually, although their bucket could be dropped later.
+   */
   public long overdueMs() {
     return policy.maxAge().toMillis() + spanMs();
   }
 
-  /** Size of the store at which they do. */
+  /**
+   * Returns the store size at which messages are deleted individually.
+   */
   public long overdueBytes() {
     return policy.maxBytes() >= Long.MAX_VALUE / 2
         ? Long.MAX_VALUE

@@ -7,13 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a bucket has that nothing is added to any more.
- *
- * @param deletions of the buckets when it was counted
- * @param messages how many
- * @param bytes of the messages
- * @param newestMs store time of the newest; -1 if there is none
- * @param next for the numbers of its queues, the offset after the last one here
+ * A summary of a sealed bucket.
+ * @param deletions the buckets' deletion counter at the time of counting
+ * @param messages the number of messages
+ * @param bytes the total size of the messages
+ * @param newestMs the store time of the newest message; -1 if there is none
+ * @param next for each queue id, the offset after the queue's last message in this bucket
  */
 public record BucketSummary(
     Bucket bucket,
@@ -25,7 +24,9 @@ public record BucketSummary(
 
   private static final long PAGE = 100_000;
 
-  /** Counts page by page: no statement takes long. */
+  /**
+   * Counts one page at a time, so that no statement runs for long.
+   */
   public static BucketSummary read(Readers readers, Bucket bucket, long deletions) {
     Sums sums = new Sums();
     long[] ends =

@@ -5,19 +5,21 @@ import java.util.Locale;
 import org.jdbi.v3.core.Handle;
 
 /**
- * The statements that make and drop buckets: partitions of PostgreSQL, whose table definitions
- * belong to the transaction like everything else. Which buckets there are is kept in {@code
- * mq_bucket}.
+ * The statements that create and drop buckets. Buckets are partitions in PostgreSQL, where DDL is transactional. The table {@code mq_bucket} lists the existing buckets.
  */
 public record BucketTables(Handle handle) {
 
-  /** Nobody who stays idle in a transaction may hold the writer up for longer, milliseconds. */
+  /**
+   * The maximum time in milliseconds for which a session that is idle in a transaction can block the writer.
+   */
   private static final int LOCK_TIMEOUT_MS = 200;
 
   private static final String READ =
       "select bucket_no, first_position, end_position from mq_bucket order by bucket_no";
 
-  /** Only an owner may attach tables. */
+  /**
+   * Only the owner of a table may attach partitions.
+   */
   private static final String MAY_CHANGE =
       "select bool_and(pg_has_role(relowner, 'usage')) and has_schema_privilege(current_schema(),"
           + " 'create') from pg_class where oid in ('mq_message'::regclass,"
@@ -34,12 +36,16 @@ public record BucketTables(Handle handle) {
         .list();
   }
 
-  /** True if this role may make and drop buckets. */
+  /**
+   * Whether this role may create and drop buckets.
+   */
   public boolean mayChange() {
     return handle.select(MAY_CHANGE).mapTo(boolean.class).one();
   }
 
-  /** What a bucket's messages take on disk, bytes. */
+  /**
+   * Returns the size of a bucket's messages on disk, in bytes.
+   */
   public long bytes(Bucket bucket) {
     return handle
         .select("select pg_table_size(?::regclass)", bucket.messages())
@@ -48,8 +54,7 @@ public record BucketTables(Handle handle) {
   }
 
   /**
-   * Makes a bucket, in the transaction that is open. Does not wait for readers: a table is made
-   * first and attached then.
+   * Creates a bucket in the open transaction. Does not wait for readers, because each table is created first and then attached.
    */
   public void create(Bucket bucket) {
     hurry();
@@ -72,12 +77,11 @@ public record BucketTables(Handle handle) {
   }
 
   /**
-   * Drops a bucket, in the transaction that is open. Waits a moment for everybody who reads
-   * messages.
+   * Drops a bucket in the open transaction. Waits briefly for sessions that read messages.
    */
   public void drop(Bucket bucket) {
     hurry();
-    // In the order in which look-ups by key lock them.
+    // Locks the tables in the same order as lookups by key do.
     handle.execute("lock table only mq_message_key, only mq_message in access exclusive mode");
     handle.execute("drop table %s, %s".formatted(bucket.keys(), bucket.messages()));
     handle.execute("delete from mq_bucket where bucket_no = ?", bucket.no());

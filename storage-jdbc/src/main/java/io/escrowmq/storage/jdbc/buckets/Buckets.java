@@ -7,8 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The buckets of a store, as committed: the oldest first, the last one may still be unused. None
- * where the database has no partitions. Changed by the writer thread, read by everybody.
+ * The committed buckets of a store, oldest first; the last one may still be unused. There are none if the database has no partitions. Modified by the writer thread and read by any thread.
  */
 public final class Buckets {
 
@@ -27,12 +26,16 @@ public final class Buckets {
     return limits;
   }
 
-  /** All of them, the oldest first. */
+  /**
+   * Returns all buckets, oldest first.
+   */
   public List<Bucket> all() {
     return all;
   }
 
-  /** True if this server may make and drop them. */
+  /**
+   * Whether this server may create and drop buckets.
+   */
   public boolean changeable() {
     return changeable;
   }
@@ -49,12 +52,16 @@ public final class Buckets {
     all = List.copyOf(buckets);
   }
 
-  /** Messages were deleted one by one, or may have been: what was counted before is not right. */
+  /**
+   * Records that messages were, or may have been, deleted individually, which invalidates earlier counts.
+   */
   public void deleted() {
     deletions.incrementAndGet();
   }
 
-  /** Differs from an earlier value if messages of any bucket were deleted one by one since. */
+  /**
+   * Returns a counter that changes whenever messages of any bucket are deleted individually.
+   */
   public long deletions() {
     return deletions.get();
   }
@@ -63,7 +70,9 @@ public final class Buckets {
     return all.stream().filter(bucket -> bucket.contains(position)).findFirst();
   }
 
-  /** The oldest one if nothing is added to it any more. */
+  /**
+   * Returns the oldest bucket if it is sealed.
+   */
   public Optional<Bucket> oldestSealed(long lastPosition) {
     return all.stream().findFirst().filter(bucket -> bucket.isSealed(lastPosition));
   }

@@ -1,6 +1,5 @@
 /**
- * The partitions that messages are kept in on PostgreSQL. Elsewhere there is one {@code Bucket}
- * that holds all of them.
+ * The partitions in which messages are stored on PostgreSQL. On other databases, all messages are in one table.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.buckets;

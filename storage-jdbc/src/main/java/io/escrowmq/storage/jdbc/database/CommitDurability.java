@@ -8,15 +8,16 @@ import java.util.Set;
 import org.jdbi.v3.core.Handle;
 
 /**
- * What the database keeps of its commits, by the settings that it had when the writer connected.
- *
- * @param written what a commit that need not reach the disk survives
- * @param durable what a commit that must reach the disk survives
- * @param warning something that the operator should change
+ * The durability of the database's commits, according to its settings when the writer connected.
+ * @param written the failures that a commit without a disk sync survives
+ * @param durable the failures that a commit with a disk sync survives
+ * @param warning a setting that the operator should change
  */
 public record CommitDurability(Set<Mishap> written, Set<Mishap> durable, Optional<String> warning) {
 
-  /** Asks the database; the connection has no transaction. */
+  /**
+   * Queries the database. The connection must not be in a transaction.
+   */
   public static CommitDurability of(Dialect dialect, Handle handle) throws SQLException {
     return new CommitDurability(
         dialect.survives(handle, false),

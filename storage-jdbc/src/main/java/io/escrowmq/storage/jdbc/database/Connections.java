@@ -18,15 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens connections outside the pool, to a shard if several servers share the database. The first
- * one finds out the dialect. Thread-safe.
+ * Opens connections outside the pool, to a shard if several servers share the database. The first connection determines the dialect. Thread-safe.
  */
 public final class Connections {
 
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** After a power cut a database may recover for minutes, and says so. */
+  /**
+   * After a power failure, a database may report that it is recovering for several minutes.
+   */
   private static final long LONGEST_RECOVERY_MS = TimeUnit.MINUTES.toMillis(10);
 
   private final JdbcOptions options;
@@ -34,7 +35,9 @@ public final class Connections {
   private final Optional<Shard> shard;
   private volatile @Nullable Dialect dialect;
 
-  /** To the schema that the URL names. */
+  /**
+   * Creates a factory for the schema that the URL names.
+   */
   public Connections(JdbcOptions options) {
     this(options, Optional.empty());
   }
@@ -45,7 +48,9 @@ public final class Connections {
     this.shard = shard;
   }
 
-  /** To a shard of the same database. */
+  /**
+   * Returns a factory for a shard of the same database.
+   */
   public Connections to(Shard part) {
     return new Connections(options, Optional.of(part));
   }
@@ -58,22 +63,30 @@ public final class Connections {
     return shard;
   }
 
-  /** True if a lock file in the data directory has to keep other servers away. */
+  /**
+   * Whether the database is embedded, so that a lock file in the data directory must exclude other servers.
+   */
   public boolean embedded() {
     return driver.embedded();
   }
 
-  /** The name of a schema as it goes into statements. */
+  /**
+   * Returns the name of a schema, quoted for statements.
+   */
   public String quoted(String schema) {
     return driver.quoted(schema);
   }
 
-  /** The schema of a connection, on MariaDB its database; null if it has none. */
+  /**
+   * Returns the schema of a connection, or its database on MariaDB; null if it has none.
+   */
   public @Nullable String schema(Handle handle) throws SQLException {
     return driver.schema(handle.getConnection());
   }
 
-  /** Asks the database if no connection has yet; throws {@code Unavailable} if it is away then. */
+  /**
+   * Returns the dialect, querying the database if no connection has done so yet. Throws {@code Unavailable} if the database is unreachable.
+   */
   public Dialect dialect() {
     Dialect known = dialect;
     if (known != null) {
@@ -82,19 +95,20 @@ public final class Connections {
     try (Handle handle = openExisting("schema")) {
       return dialectOf(handle);
     } catch (SQLException | JdbiException e) {
-      throw SqlFailure.unavailable("the database did not say what it is", e);
+      throw SqlFailure.unavailable("the database product could not be determined", e);
     }
   }
 
-  /** Without asking the database. */
+  /**
+   * Returns the dialect if it is already known, without querying the database.
+   */
   public Optional<Dialect> knownDialect() {
     return Optional.ofNullable(dialect);
   }
 
   /**
-   * Makes sure that the shard, if there is one, was given to nobody else since.
-   *
-   * @throws StoreTakenOver if it was
+   * Verifies that the shard, if there is one, has not been leased to another server since.
+   * @throws StoreTakenOver if it has
    */
   public void requireLease(Handle handle) throws SQLException {
     if (shard.isPresent()) {
@@ -103,11 +117,8 @@ public final class Connections {
   }
 
   /**
-   * Connects, and waits for a database that refuses connections or is slow to take them, as one
-   * does that starts together with this server, as long as for another server to give the store up;
-   * longer for one that says that it recovers.
-   *
-   * @throws SQLException the last one if it took too long, or what waiting does not change
+   * Connects, and retries while the database refuses connections or accepts them slowly, as it does when it starts together with this server. The timeout is the same as for acquiring the store, and longer if the database reports that it is recovering.
+   * @throws SQLException the last failure after the timeout, or a failure that retrying cannot fix
    */
   public Handle await(TimeSource time) throws SQLException {
     long began = time.nanos();
@@ -122,7 +133,7 @@ public final class Connections {
         }
         if (first) {
           LOG.warn(
-              "the database does not take connections yet, trying on for {} s: {}",
+              "the database does not accept connections yet, retrying for {} s: {}",
               TimeUnit.MILLISECONDS.toSeconds(patienceMs),
               SqlFailure.firstLine(e));
         }
@@ -131,12 +142,16 @@ public final class Connections {
     }
   }
 
-  /** A connection of its own for a role, which the database shows to its administrator. */
+  /**
+   * Opens a dedicated connection for a role. The database shows the role's name to its administrator.
+   */
   public Handle open(String role) throws SQLException {
     return openWith(driver.properties(options, role));
   }
 
-  /** The same, but an embedded database that is not there is not created. */
+  /**
+   * Opens a connection like {@link #open}, but does not create a missing embedded database.
+   */
   Handle openExisting(String role) throws SQLException {
     Properties properties = driver.properties(options, role);
     if (driver.embedded()) {

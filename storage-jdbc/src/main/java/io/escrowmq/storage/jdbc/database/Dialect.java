@@ -14,15 +14,18 @@ import org.jdbi.v3.core.statement.SqlStatement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What differs between databases; a {@link Driver} finds out which one it is. Thread-safe; keeps
- * nothing of a store.
+ * The differences between databases. A {@link Driver} determines which dialect applies. Thread-safe; holds no state of a store.
  */
 public sealed interface Dialect permits PostgresDialect, PlainDialect, MariaDbDialect, H2Dialect {
 
-  /** The folder of this vendor's migrations, also its name for people. */
+  /**
+   * Returns the folder of this vendor's migrations, which is also the vendor's display name.
+   */
   String vendor();
 
-  /** A hold id as a parameter of a statement. */
+  /**
+   * Converts a hold id to a statement parameter.
+   */
   default Object id(UUID id) {
     return id;
   }
@@ -43,21 +46,31 @@ public sealed interface Dialect permits PostgresDialect, PlainDialect, MariaDbDi
     return statement.define("oneOf", isOneOf(column, values)).bind(position, type.array(values));
   }
 
-  /** Executes the statement for every row; the number of rows it changed. */
+  /**
+   * Executes the statement for every row, and returns the number of changed rows.
+   */
   int execute(Handle handle, Bulk bulk, List<@Nullable Object[]> rows) throws SQLException;
 
-  /** Throws {@code Unavailable}, with what to do, if the server is another product or too old. */
+  /**
+   * Throws {@code Unavailable}, with a remedy, if the server is an unsupported product or too old.
+   */
   default void requireFit(Handle handle) throws SQLException {}
 
-  /** Why this database cannot hold every text, if so. */
+  /**
+   * Returns the reason why this database cannot store all characters, if there is one.
+   */
   default Optional<String> narrow(Handle handle) {
     return Optional.empty();
   }
 
-  /** Prepares every fresh connection; fails if its host must not be used. */
+  /**
+   * Prepares every new connection. Fails if the connection's host must not be used.
+   */
   default void prepare(Handle handle) throws SQLException {}
 
-  /** The isolation level of reads, each of which is one statement. */
+  /**
+   * Returns the isolation level of reads, each of which is one statement.
+   */
   default int readerIsolation() {
     return Connection.TRANSACTION_READ_COMMITTED;
   }
@@ -66,52 +79,63 @@ public sealed interface Dialect permits PostgresDialect, PlainDialect, MariaDbDi
   default void prepareWriter(Handle handle) throws SQLException {}
 
   /**
-   * Empty if the database has no locks that hold on all of its nodes. Then only new rows of {@code
-   * mq_group} tell other servers that a store is in use.
+   * Returns the session locks, or empty if the database has no locks that hold across all its nodes. In that case, only new rows in {@code mq_group} show other servers that a store is in use.
    */
   Optional<SessionLocks> locks();
 
-  /** True if a commit that failed with a complaint of the kind "again" cannot have happened. */
+  /**
+   * Whether a commit that failed with a retriable error is certain to have been rolled back.
+   */
   default boolean isUndone(SQLException failedCommit) {
     return true;
   }
 
-  /** How applications leave messages in such a database. */
+  /**
+   * Returns the dialect of intake tables in this database.
+   */
   default IntakeDialect intake() {
     return new IntakeDialect.Plain();
   }
 
-  /** True if messages are kept in partitions, which the server may make and drop. */
+  /**
+   * Whether messages are stored in partitions, which the server may create and drop.
+   */
   default boolean partitions() {
     return false;
   }
 
   /**
-   * An expression for the database's clock, milliseconds since the epoch; empty if servers cannot
-   * share the database, and so need none.
+   * Returns an SQL expression for the database's clock, in milliseconds since the epoch. Empty if servers cannot share the database, and therefore need no common clock.
    */
   default Optional<String> clockMs() {
     return Optional.empty();
   }
 
-  /** Begins a transaction whose commit need not reach the disk, if the database has such. */
+  /**
+   * Begins a transaction whose commit need not reach the disk, if the database supports that.
+   */
   default void relax(Handle handle) {}
 
-  /** After a commit, makes it as durable as asked if the commit alone did not. */
+  /**
+   * Makes a commit as durable as requested if the commit alone did not.
+   */
   default void harden(Handle handle, boolean durable) {}
 
   /**
-   * Begins a transaction on a fresh connection in which every read sees what the first one does,
-   * however long it takes, and whatever others do to the tables.
+   * Begins a snapshot transaction on a new connection: every read sees the same state as the first, however long the transaction runs and whatever other sessions do to the tables.
    */
   default void freeze(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
     handle.begin();
   }
 
-  /** What a commit survives, durable or relaxed, by the settings of the database. */
+  /**
+   * Returns the failures that a durable or relaxed commit survives, according to the database's settings.
+   */
   Set<Mishap> survives(Handle writer, boolean durable) throws SQLException;
 
-  /** Why the database does not keep what it commits, if so. */
+  /**
+   * Returns the reason why the database may lose commits, if there is one.
+   */
   Optional<String> durabilityWarning(Handle handle);
 }

@@ -9,35 +9,46 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach the databases of one kind of URL, before anybody knows which product answers there.
- * Stateless.
+ * Connects to the databases of one kind of URL, before the product behind the URL is known. Stateless.
  */
 sealed interface Driver permits PostgresDriver, MariaDbDriver, H2Driver {
 
-  /** The driver's words for this server's connections: time-outs and names. */
+  /**
+   * Returns the driver's properties for this server's connections: timeouts and names.
+   */
   Properties properties(JdbcOptions options, String role);
 
-  /** Properties that the URL cannot change. */
+  /**
+   * Returns the properties that the URL cannot override.
+   */
   default Map<String, String> fixedProperties() {
     return Map.of();
   }
 
-  /** The URLs to try in turn; one, if the driver chooses among several hosts itself. */
+  /**
+   * Returns the URLs to try in order; only one if the driver itself chooses among several hosts.
+   */
   default List<String> hosts(JdbcUrl url) {
     return List.of(url.text());
   }
 
-  /** Whether one of several hosts is the right one. */
+  /**
+   * Whether the connection's host accepts writes, and is therefore the right one among several.
+   */
   default boolean takesWrites(Handle handle) {
     return true;
   }
 
-  /** True if a lock file in the data directory has to keep other servers away. */
+  /**
+   * Whether the database is embedded, so that a lock file in the data directory must exclude other servers.
+   */
   default boolean embedded() {
     return false;
   }
 
-  /** Where tables are whose names stand alone; null if nowhere. */
+  /**
+   * Returns the schema of unqualified table names; null if there is none.
+   */
   default @Nullable String schema(Connection connection) throws SQLException {
     return connection.getSchema();
   }
@@ -46,12 +57,16 @@ sealed interface Driver permits PostgresDriver, MariaDbDriver, H2Driver {
     connection.setSchema(schema);
   }
 
-  /** The name of a schema as it goes into statements. */
+  /**
+   * Returns the name of a schema, quoted for statements.
+   */
   default String quoted(String schema) {
     return SchemaNames.quoted(schema);
   }
 
-  /** Asks the database what it is. */
+  /**
+   * Determines the dialect by querying the database.
+   */
   Dialect dialect(Handle handle, JdbcOptions options) throws SQLException;
 
   static Driver of(JdbcUrl url) {

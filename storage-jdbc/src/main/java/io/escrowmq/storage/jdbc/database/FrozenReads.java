@@ -9,8 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads that all see the database as it was when they began: one transaction on a connection of its
- * own. The database keeps the old versions of all rows meanwhile. Not thread-safe.
+ * Reads that all see the database as it was when they began, in one transaction on a dedicated connection. The database retains the old versions of all rows during that time. Not thread-safe.
  */
 public final class FrozenReads implements Reads, AutoCloseable {
 
@@ -54,7 +53,9 @@ public final class FrozenReads implements Reads, AutoCloseable {
     return dialect.id(Ids.uuid(id));
   }
 
-  /** It lives on when the store is closed. */
+  /**
+   * Does nothing, because a snapshot remains usable after the store is closed.
+   */
   @Override
   public void checkOpen() {}
 
@@ -63,7 +64,7 @@ public final class FrozenReads implements Reads, AutoCloseable {
     try (handle) {
       handle.rollback();
     } catch (JdbiException e) {
-      LOG.warn("the end of a snapshot was not heard: {}", SqlFailure.firstLine(e));
+      LOG.warn("the snapshot's transaction could not be ended: {}", SqlFailure.firstLine(e));
     }
   }
 }

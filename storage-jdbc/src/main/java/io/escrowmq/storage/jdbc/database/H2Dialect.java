@@ -12,8 +12,7 @@ import org.jdbi.v3.core.statement.PreparedBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * H2 2.x, for development. Its commit only reaches its own memory; a checkpoint after each group
- * writes it to the file ({@code written}) or syncs the file as well ({@code durable}).
+ * H2 2.x, for development. An H2 commit only reaches memory, so a checkpoint after each group writes it to the file ({@code written}) or also syncs the file ({@code durable}).
  */
 record H2Dialect() implements Dialect {
 
@@ -39,7 +38,9 @@ record H2Dialect() implements Dialect {
     handle.execute(durable ? "checkpoint sync" : "checkpoint");
   }
 
-  /** On the level that is called repeatable here, new rows appear. */
+  /**
+   * Uses snapshot isolation, because H2's repeatable read shows newly inserted rows.
+   */
   @Override
   public void freeze(Handle handle) {
     handle.begin();

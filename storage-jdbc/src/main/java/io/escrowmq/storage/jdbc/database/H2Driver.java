@@ -4,7 +4,9 @@ import java.util.Locale;
 import java.util.Properties;
 import org.jdbi.v3.core.Handle;
 
-/** H2, within this process. */
+/**
+ * H2, embedded in this process.
+ */
 record H2Driver() implements Driver {
 
   @Override

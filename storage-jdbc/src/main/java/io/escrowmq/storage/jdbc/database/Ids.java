@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.util.UUID;
 
 /**
- * Hold ids as UUIDs or 16 bytes, which every database orders by unsigned bytes, as the SPI does.
+ * Converts hold ids to and from UUIDs or 16 bytes, which every database orders by unsigned bytes, as the SPI does.
  */
 public final class Ids {
 

@@ -8,43 +8,47 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jdbi.v3.core.Handle;
 
-/** What differs between databases when applications leave messages in them. Stateless. */
+/**
+ * The differences between databases with respect to intake tables. Stateless.
+ */
 public sealed interface IntakeDialect {
 
-  /** True if a store in this database can take rows and append messages in one transaction. */
+  /**
+   * Whether a store in this database can delete intake rows and append messages in one transaction.
+   */
   boolean inStore();
 
-  /** True if applications can call a server that sleeps. */
+  /**
+   * Whether applications can notify a sleeping server.
+   */
   boolean calls();
 
   /**
-   * The transactions that may have inserted into a table and not ended, under names that do not
-   * come again; empty if the database does not tell.
+   * Returns the open transactions that may have inserted into a table, under names that are never reused. Empty if the database does not provide this information.
    */
   default Optional<Set<String>> writers(Handle handle, String table) {
     return Optional.empty();
   }
 
   /**
-   * An expression that says why a row is too long to be a message, or that it is not: an empty
-   * text. Only of columns that the tables themselves do not limit.
+   * Returns an SQL expression for the reason why a row is too long to be a message, which yields an empty string for a valid row. It covers only columns that the tables themselves do not limit.
    */
   String defect();
 
-  /** The condition that a row belongs to a part. */
+  /**
+   * Returns the SQL condition that a row belongs to a part.
+   */
   String inPart(IntakeScope scope);
 
   /**
-   * Which rights the session lacks, if any.
-   *
-   * @param table the name of a table by its suffix
+   * Returns the privileges that the session lacks, if any.
+   * @param table maps a suffix to the name of a table
    */
   Optional<String> missingRights(Handle handle, UnaryOperator<String> table);
 
   /**
-   * What an administrator should change about an intake that works, a sentence each.
-   *
-   * @param table the name of a table or function by what follows {@code escrow_intake}
+   * Returns recommendations for the administrator of a working intake, one per entry.
+   * @param table maps the suffix after {@code escrow_intake} to the name of a table or function
    */
   default List<String> advice(Handle handle, UnaryOperator<String> table) {
     return List.of();
@@ -67,11 +71,15 @@ public sealed interface IntakeDialect {
             new Right("_mover", "insert"),
             new Right("_mover", "update"));
 
-    /** What an application fills in; the other columns are the database's. */
+    /**
+     * The columns that an application fills in. The database fills in the others.
+     */
     private static final String MESSAGE_COLUMNS =
         "topic, body, message_keys, tags, properties, ordering_key, deliver_at_ms";
 
-    /** Roles that may fill in the others; neither the owner nor this server. */
+    /**
+     * Finds roles that may insert into the other columns, except the owner and this server's role.
+     */
     private static final String WIDE_RIGHTS =
         "select distinct case grantee when 0 then 'public' else grantee::regrole::text end from"
             + " (select c.relowner, (aclexplode(c.relacl)).* from pg_class c where c.oid ="
@@ -81,11 +89,13 @@ public sealed interface IntakeDialect {
             + " where privilege_type = 'INSERT' and grantee <> relowner and grantee <>"
             + " (select oid from pg_roles where rolname = current_user) order by 1";
 
-    /** How the name of a transaction begins that has no session. */
+    /**
+     * The name prefix of a transaction that has no session.
+     */
     private static final String UNKNOWN = "-1/";
 
     /**
-     * An insert takes this lock before its row gets an id, and keeps it until its transaction ends.
+     * Finds the holders of the lock that an insert takes before its row gets an id, and keeps until its transaction ends.
      */
     private static final String WRITERS =
         "select distinct virtualtransaction from pg_locks where locktype = 'relation' and mode ="
@@ -94,10 +104,14 @@ public sealed interface IntakeDialect {
             + " pg_sequence where seqcache > 1 and seqrelid = pg_get_serial_sequence(?,"
             + " 'id')::regclass";
 
-    /** An index that only earlier versions used; it makes each insert slower. */
+    /**
+     * Checks for an index that only earlier versions used, and that slows down each insert.
+     */
     private static final String OLD_INDEX = "select to_regclass(cast(? as text)) is not null";
 
-    /** Whether there are functions, and older ones than those of this version's script. */
+    /**
+     * Checks whether the functions exist and are older than those of this version's script.
+     */
     private static final String OLD_FUNCTIONS =
         "select coalesce(obj_description(oid, 'pg_proc'), '') <> 'EscrowMQ intake, functions 2' from"
             + " pg_proc where oid = to_regprocedure(?)";
@@ -113,9 +127,7 @@ public sealed interface IntakeDialect {
     }
 
     /**
-     * A transaction keeps the name when it is prepared (XA), but for old servers and after a
-     * restart: then nobody knows who it was. Nor does the lock tell anything if sessions take ids
-     * in advance.
+     * A prepared (XA) transaction keeps its name, except on old servers and after a restart, when it can no longer be identified. The lock also proves nothing if sessions cache ids in advance. In both cases the result is empty.
      */
     @Override
     public Optional<Set<String>> writers(Handle handle, String table) {
@@ -177,14 +189,16 @@ public sealed interface IntakeDialect {
       String index = table.apply("_by_tx");
       if (handle.select(OLD_INDEX, index).mapTo(boolean.class).one()) {
         advice.add(
-            "Nobody needs the index %1$s any more, and it makes each insert slower. Let an administrator run: drop index %1$s;"
+            ("The index %1$s is no longer needed, and it makes each insert slower. Let an" + " administrator run: drop index %1$s;")
                 .formatted(index));
       }
       return advice;
     }
   }
 
-  /** Databases from which messages are only relayed, by one server, which looks for them. */
+  /**
+   * Databases from which messages are only relayed, by a single server that polls for them.
+   */
   record Plain() implements IntakeDialect {
 
     @Override

@@ -9,12 +9,11 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * The engine's own settings; what has an option is described there.
- *
- * @param plain whether the plain dialect was asked for, whatever the database is
- * @param groupRows most mutations that share one commit, unless one batch has more
- * @param ownTimeoutMs how long to wait for another server to give the store up
- * @param inDoubtTimeoutMs how long to look for the outcome of a commit whose connection was lost
+ * The settings of the engine. Settings that have an option are described there.
+ * @param plain whether the plain dialect was requested, regardless of the database
+ * @param groupRows the maximum number of mutations that share one commit, unless a single batch has more
+ * @param ownTimeoutMs how long to wait for another server to release the store
+ * @param inDoubtTimeoutMs how long to try to determine the outcome of a commit whose connection was lost
  */
 public record JdbcOptions(
     JdbcUrl url,
@@ -60,9 +59,9 @@ public record JdbcOptions(
           "`auto`: by what the database says it is, and by the tables that are there. `postgresql-plain`: makes the tables of YugabyteDB and CockroachDB on any database with PostgreSQL's protocol, and uses no advisory locks.");
   private static final StorageOption READERS =
       StorageOption.number(
-          "reader-connections", 8, "Most connections for reads; writes use one more.");
+          "reader-connections", 8, "Maximum number of connections for reads; writes use one more.");
   private static final StorageOption GROUP_BYTES =
-      StorageOption.size("group-bytes", 4 * MIB, "Most message bytes that share one commit.");
+      StorageOption.size("group-bytes", 4 * MIB, "Maximum message bytes that share one commit.");
   private static final StorageOption PENDING_BYTES =
       StorageOption.size("pending-bytes", 64 * MIB, "Memory for sends that wait for the database.");
   private static final StorageOption WRITE_DEADLINE =
@@ -92,7 +91,9 @@ public record JdbcOptions(
           60_000,
           "Time between two runs of the retention, milliseconds; 0 for none.");
 
-  /** What operators can set, in the order of the reference page. */
+  /**
+   * The options that operators can set, in the order of the reference page.
+   */
   public static final List<StorageOption> ALL =
       List.of(
           URL,
@@ -110,24 +111,31 @@ public record JdbcOptions(
 
   private static final JdbcUrl NO_URL = new JdbcUrl("", Map.of());
 
-  /** Who creates and upgrades the tables. */
+  /**
+   * Determines how the tables are created and upgraded.
+   */
   public enum SchemaPolicy {
-    /** The server, when it starts. */
+    /**
+     * The server creates and upgrades the tables when it starts.
+     */
     MIGRATE,
-    /** The database's administrator; the server only checks. */
+    /**
+     * The database's administrator runs the scripts, and the server only validates the tables.
+     */
     VALIDATE
   }
 
   /**
-   * Reads the options of a store.
-   *
-   * @throws IllegalArgumentException if a key is unknown, a value impossible, or the URL missing
+   * Parses the options of a store.
+   * @throws IllegalArgumentException if a key is unknown, a value is invalid, or the URL is missing
    */
   public static JdbcOptions of(Map<String, String> options) {
     return of(options, 1);
   }
 
-  /** The same for one of several stores in a process, with its part of the memory for tails. */
+  /**
+   * Parses the options of one of several stores in a process, which gets its share of the tail cache.
+   */
   public static JdbcOptions of(Map<String, String> options, int stores) {
     OptionReader reader = new OptionReader("jdbc", options);
     JdbcUrl url = url(reader);
@@ -170,7 +178,9 @@ public record JdbcOptions(
     }
   }
 
-  /** User and password as every driver calls them; none if the URL has them. */
+  /**
+   * Returns the user and password under the property names that all drivers use; none if no user is configured, as when the URL has the credentials.
+   */
   Properties credentials() {
     Properties properties = new Properties();
     if (!username.isEmpty()) {
@@ -180,7 +190,9 @@ public record JdbcOptions(
     return properties;
   }
 
-  /** Without the password. */
+  /**
+   * Omits the password.
+   */
   @Override
   public String toString() {
     return "the options of " + url;

@@ -12,12 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A JDBC URL taken apart. Drivers repeat the URL in messages and logs, so they are given one that
- * has no parameters, and the parameters, of which one may be a password, beside it. A URL with a
- * password in any other place is refused without a word of it.
- *
- * @param text the URL without what may be secret; safe to show
- * @param parameters the others, as the driver would read them
+ * A JDBC URL, split from its parameters. Drivers repeat the URL in messages and logs, so they get a URL without parameters, and the parameters, which may include a password, separately. A URL with a password in any other place is rejected without quoting any part of it.
+ * @param text the URL without the parts that may be secret; safe to show
+ * @param parameters the remaining parameters, as the driver would parse them
  */
 public record JdbcUrl(String text, Map<String, String> parameters) {
 
@@ -25,7 +22,9 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
   private static final String HOST = "(?:\\[[0-9A-Fa-f:.%]+]|[^/@:?,;=()\\s]*)(?::\\d+)?";
   private static final String DATABASE = "[^/@;=]*";
 
-  /** The driver's own grammar: a URL without hosts is the name of a local database. */
+  /**
+   * The driver's own grammar, in which a URL without hosts is the name of a local database.
+   */
   private static final Pattern POSTGRESQL =
       Pattern.compile(
           "jdbc:postgresql:(?://%s(?:,%s)*/%s|///?|%s)"
@@ -39,15 +38,21 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
 
   private static final Pattern MYSQL = Pattern.compile("^jdbc:mysql:");
 
-  /** Hosts of a remote H2, or a file, whose name may have any character. */
+  /**
+   * Matches the hosts of a remote H2, or a file, whose name may contain any character.
+   */
   private static final Pattern H2 =
       Pattern.compile("jdbc:h2:(?:(?:tcp|ssl)://[^@]*|(?!tcp:|ssl:).*)");
 
-  /** A password where the driver does not look for one. */
+  /**
+   * Matches a password in a place where the driver does not expect one.
+   */
   private static final Pattern MISPLACED =
       Pattern.compile("(?:pass|pwd|secret)[a-z_]*=", Pattern.CASE_INSENSITIVE);
 
-  /** Read by PostgreSQL's driver in the URL only. */
+  /**
+   * The parameters that PostgreSQL's driver reads only from the URL.
+   */
   private static final List<String> POSTGRESQL_PLACES =
       List.of("service", "host", "port", "dbname");
 
@@ -56,10 +61,8 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
   }
 
   /**
-   * Takes a URL apart.
-   *
-   * @throws IllegalArgumentException if no driver here knows it, or if it may have a password in a
-   *     place where it would be shown; the message has nothing of the URL but its vendor
+   * Parses a URL.
+   * @throws IllegalArgumentException if no supported driver accepts the URL, or if it may have a password in a place that would be shown; the message contains no part of the URL except its vendor
    */
   public static JdbcUrl of(String url) {
     String known = MYSQL.matcher(url.strip()).replaceFirst("jdbc:mariadb:");
@@ -121,15 +124,14 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
     try {
       return URLDecoder.decode(value, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      // Neither the value nor this failure, which repeats a part of it.
+      // Includes neither the value nor the cause, whose message repeats part of the value.
       throw new IllegalArgumentException(
           "a parameter of the database's URL has a % that begins no character: write %25 for it");
     }
   }
 
   /**
-   * Settings of H2 stay where they are, because it only complains of wrong ones there; but not the
-   * password and what comes after it, which may be the rest of one with a semicolon in it.
+   * H2's settings stay in the URL, because H2 reports invalid settings only there. The password and everything after it are removed, because that may be the rest of a password that contains a semicolon.
    */
   private static JdbcUrl ofH2(String url) {
     List<String> settings = settings(url);
@@ -153,7 +155,9 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
     return new JdbcUrl(text.toString(), apart);
   }
 
-  /** The parts between semicolons that have no backslash before them, as they are. */
+  /**
+   * Splits the URL at unescaped semicolons, without unescaping the parts.
+   */
   private static List<String> settings(String url) {
     List<String> parts = new ArrayList<>();
     int begin = 0;
@@ -185,7 +189,9 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
             + " have a password)");
   }
 
-  /** What may be shown. */
+  /**
+   * Returns the part that is safe to show.
+   */
   @Override
   public String toString() {
     return text;

@@ -26,26 +26,26 @@ import org.jdbi.v3.core.statement.SqlStatement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MariaDB 10.6 and later, InnoDB, alone or as a node of a Galera cluster. Rows travel in the
- * driver's bulk command (one prepared statement, the parameters of all rows in one packet), which
- * took half the time of multi-row inserts here. What that command does not take are statements of
- * literals.
+ * MariaDB 10.6 and later with InnoDB, standalone or as a node of a Galera cluster. Rows are sent with the driver's bulk command (one prepared statement, with the parameters of all rows in one packet), which took half the time of multi-row inserts in our measurements. Statements that the bulk command does not support are sent with literals.
  */
 public final class MariaDbDialect implements Dialect {
 
   /**
-   * A node of a Galera cluster applies the commits of others a moment later: each transaction waits
-   * until it has all that were acknowledged (1 reads, 2 updates and deletes, 4 inserts).
+   * A Galera node applies the commits of other nodes with a delay, so each transaction waits until the node has applied all acknowledged commits (1 for reads, 2 for updates and deletes, 4 for inserts).
    */
   private static final String IN_STEP = "set wsrep_sync_wait = 7, wsrep_dirty_reads = off";
 
-  /** Every literal is written by {@link #literal}; a table row's key decides which row is put. */
+  /**
+   * Every literal is written by {@link #literal}. A table row's key determines which row is replaced.
+   */
   private static final String PUT_ROW =
       "replace into mq_row (table_name, row_key, row_value, version) values (?, ?, ?, ?)";
 
   private static final String EACH_HOLD = "straight_join mq_hold h on h.hold_id = a3";
 
-  /** Values of {@code innodb_doublewrite} that leave a half written page as it is. */
+  /**
+   * The values of {@code innodb_doublewrite} with which a partly written page is not repaired.
+   */
   private static final Set<String> TORN_PAGES = Set.of("OFF", "0", "DETECT_ONLY");
 
   private static final int LEAST_PACKET_BYTES = 8 << 20;
@@ -54,7 +54,9 @@ public final class MariaDbDialect implements Dialect {
   private static final int MOST_PARAMETERS = 256;
   private static final int ROWS_OF_LITERALS = 1000;
 
-  /** The smallest value that a server accepts, until one was asked. */
+  /**
+   * The maximum packet size. Until the server has been queried, this is the smallest value that any server accepts.
+   */
   private volatile int packetBytes = 1024;
 
   private final Product product;
@@ -73,7 +75,9 @@ public final class MariaDbDialect implements Dialect {
     return Ids.bytes(id);
   }
 
-  /** Short lists in few lengths, so that the driver has their statements prepared already. */
+  /**
+   * Pads short lists to a few fixed lengths, so that the driver can reuse its prepared statements.
+   */
   @Override
   public String isOneOf(String column, Object[] values) {
     StringJoiner list = new StringJoiner(",", column + " in (", ")");
@@ -103,7 +107,9 @@ public final class MariaDbDialect implements Dialect {
     return statement;
   }
 
-  /** The next power of two; the last value is repeated up to there. */
+  /**
+   * Returns the next power of two. The last value is repeated up to that length.
+   */
   private static int parameters(Object[] values) {
     return values.length <= 1 ? values.length : Integer.highestOneBit(values.length - 1) * 2;
   }
@@ -121,7 +127,7 @@ public final class MariaDbDialect implements Dialect {
     int changed = 0;
     try (PreparedStatement statement = handle.getConnection().prepareStatement(sql)) {
       for (List<@Nullable Object[]> packet : Packets.of(rows, packetBytes / 2)) {
-        // Only a row that is alone can be too large.
+        // Only a row that is alone in its packet can be too large.
         requireRoom(Packets.bytes(packet.getFirst()));
         for (@Nullable Object[] row : packet) {
           set(statement, bulk.types(), row);
@@ -162,7 +168,9 @@ public final class MariaDbDialect implements Dialect {
     }
   }
 
-  /** A node that has left its cluster, or was started without it, has old data. */
+  /**
+   * Rejects a Galera node that has left its cluster or was started without it, because its data is stale.
+   */
   @Override
   public void prepare(Handle handle) throws SQLException {
     if (!isGalera()) {
@@ -188,28 +196,34 @@ public final class MariaDbDialect implements Dialect {
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     packetBytes = (int) Math.min(number(handle, "max_allowed_packet"), 1 << 30);
-    // A server that was stopped in the middle of a write must not block others for ever, and one
-    // whose machine is gone must not keep the store.
+    // A server that was stopped in the middle of a write must not block others forever, and a
+    // server whose machine has failed must not keep the store.
     handle.execute(
         "set idle_transaction_timeout = 15, innodb_lock_wait_timeout = 10, lock_wait_timeout = 10,"
             + " wait_timeout = 180");
-    // Long lists of ids stay index look-ups.
+    // Keeps long lists of ids as index lookups.
     handle.execute("set in_predicate_conversion_threshold = 0");
   }
 
-  /** On Galera, {@code get_lock} holds on one node only, if it is not refused. */
+  /**
+   * There are no locks on Galera, where {@code get_lock} is either rejected or holds on one node only.
+   */
   @Override
   public Optional<SessionLocks> locks() {
     return isGalera() ? Optional.empty() : Optional.of(new SessionLocks.MariaDb());
   }
 
-  /** A Galera node that loses its cluster may say "deadlock" of a commit that others have got. */
+  /**
+   * A Galera node that loses its cluster may report a deadlock for a commit that other nodes have applied.
+   */
   @Override
   public boolean isUndone(SQLException failedCommit) {
     return !isGalera();
   }
 
-  /** Not by the session's time zone, whose clock may be put back. */
+  /**
+   * Uses UTC, because the clock of the session's time zone may be set back.
+   */
   @Override
   public Optional<String> clockMs() {
     return Optional.of("(timestampdiff(microsecond, '1970-01-01', utc_timestamp(3)) div 1000)");
@@ -219,7 +233,9 @@ public final class MariaDbDialect implements Dialect {
     return product.kind() == Product.Kind.GALERA;
   }
 
-  /** The server forgets what it has not flushed; whether replicas have it is not promised. */
+  /**
+   * The database loses commits that it has not flushed, and there is no guarantee that replicas have them.
+   */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {
     return lossy(writer).isEmpty()
@@ -227,7 +243,9 @@ public final class MariaDbDialect implements Dialect {
         : Set.of(Mishap.SERVER_KILL);
   }
 
-  /** Why a power cut can lose what the database committed, if so. */
+  /**
+   * Returns the reason why a power failure can lose commits, if there is one.
+   */
   private static Optional<String> lossy(Handle handle) {
     long flush = number(handle, "innodb_flush_log_at_trx_commit");
     if (flush != 1 && flush != 3) {
@@ -247,8 +265,7 @@ public final class MariaDbDialect implements Dialect {
       return Optional.of(
           "the database runs with innodb_doublewrite = "
               + twice
-              + ": a power cut can tear a page that it cannot mend (set innodb_doublewrite = on in"
-              + " its configuration)");
+              + ": a power cut can tear a page that it cannot repair (set innodb_doublewrite" + " = on in its configuration)");
     }
     return Optional.empty();
   }
@@ -268,7 +285,9 @@ public final class MariaDbDialect implements Dialect {
     return Optional.empty();
   }
 
-  /** Statements that join their rows with a table, which the bulk command does not take. */
+  /**
+   * Executes statements that join their rows with a table, which the bulk command does not support.
+   */
   private static int executeLiterals(Handle handle, Bulk bulk, List<@Nullable Object[]> rows)
       throws SQLException {
     int changed = 0;
@@ -276,7 +295,8 @@ public final class MariaDbDialect implements Dialect {
       for (int from = 0; from < rows.size(); from += ROWS_OF_LITERALS) {
         int to = Math.min(from + ROWS_OF_LITERALS, rows.size());
         String table = literals(bulk.types(), rows.subList(from, to));
-        // The few given rows first, whatever the database guesses about them.
+        // Forces the few given rows to come first in the join, regardless of the optimizer's
+        // estimate.
         String sql = String.format(bulk.fromArrays().replace(Bulk.EACH_HOLD, EACH_HOLD), table);
         changed += statement.executeUpdate(sql);
       }
@@ -284,7 +304,9 @@ public final class MariaDbDialect implements Dialect {
     return changed;
   }
 
-  /** The rows as a table of columns a0, a1, ... The first, empty part names and types them. */
+  /**
+   * Returns the rows as a table with the columns a0, a1, ... An empty first part defines their names and types.
+   */
   private static String literals(List<ColumnType> types, List<@Nullable Object[]> rows) {
     StringJoiner names =
         new StringJoiner(", ", "(select ", " from dual where 1 = 0 union all values ");
@@ -312,7 +334,9 @@ public final class MariaDbDialect implements Dialect {
     };
   }
 
-  /** Sends what was added; the number of rows it changed, whether told per row or in total. */
+  /**
+   * Executes the batch, and returns the number of changed rows, whether the driver reports it per row or in total.
+   */
   private static int send(PreparedStatement statement) throws SQLException {
     int changed = 0;
     boolean counted = true;
@@ -333,7 +357,9 @@ public final class MariaDbDialect implements Dialect {
     return changed;
   }
 
-  /** Also sets what is null with its type: the bulk command ends where a column's type changes. */
+  /**
+   * Sets null values with their type too, because the bulk command ends where a column's type changes.
+   */
   private static void set(
       PreparedStatement statement, List<ColumnType> types, @Nullable Object[] row)
       throws SQLException {
@@ -354,7 +380,9 @@ public final class MariaDbDialect implements Dialect {
     }
   }
 
-  /** True if a page that was half written when the power went stays so. */
+  /**
+   * Whether a page that was partly written during a power failure stays unrepaired.
+   */
   public static boolean tearsPages(String doubleWrite) {
     return TORN_PAGES.contains(doubleWrite.toUpperCase(Locale.ROOT));
   }

@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
-/** MariaDB, alone or with Galera. What others call a schema is a database here. */
+/**
+ * MariaDB, standalone or with Galera. A schema of other products corresponds to a database here.
+ */
 record MariaDbDriver() implements Driver {
 
   private static final String SQL_MODE =
@@ -26,17 +28,16 @@ record MariaDbDriver() implements Driver {
     properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("useServerPrepStmts", "true");
     properties.setProperty("useBulkStmts", "true");
-    // Row counts are those of the rows that were found, as elsewhere, changed or not.
+    // As in other databases, row counts include all matched rows, whether or not they changed.
     properties.setProperty("useAffectedRows", "false");
     properties.setProperty("allowLocalInfile", "false");
-    // A server that cuts values short instead of refusing them would lose data.
+    // A server that truncates values instead of rejecting them would lose data.
     properties.setProperty("sessionVariables", SQL_MODE);
     return properties;
   }
 
   /**
-   * The driver takes any host that answers; of several, one may be a replica, which would be read
-   * and answer with what was true a while ago.
+   * Returns one URL per host. The driver would accept any host that responds, and one of several hosts may be a replica with stale data.
    */
   @Override
   public List<String> hosts(JdbcUrl all) {

@@ -8,10 +8,14 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Fresh connections for libraries that want to open them; the database shows their role. */
+/**
+ * Provides new connections to libraries that open their own. The database shows the role of each connection.
+ */
 record PlainDataSource(Connections connections, String role) implements DataSource {
 
-  /** Longer than any dialect lets a connection take. */
+  /**
+   * Longer than the connection timeout of any dialect.
+   */
   private static final int LOGIN_SECONDS = 10;
 
   @Override
@@ -31,15 +35,17 @@ record PlainDataSource(Connections connections, String role) implements DataSour
 
   @Override
   public void setLogWriter(PrintWriter out) {
-    // Drivers log through their own means.
+    // Drivers use their own logging.
   }
 
   @Override
   public void setLoginTimeout(int seconds) {
-    // Part of the connection's properties.
+    // The timeout is part of the connection's properties.
   }
 
-  /** How long a pool that closes waits for a connection that it is just opening, seconds. */
+  /**
+   * Returns how long a closing pool waits for a connection that is being opened, in seconds.
+   */
   @Override
   public int getLoginTimeout() {
     return LOGIN_SECONDS;

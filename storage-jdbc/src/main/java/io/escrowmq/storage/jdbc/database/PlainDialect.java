@@ -24,7 +24,9 @@ record PlainDialect(Product.Kind product) implements Dialect {
 
   private static final PostgresDialect POSTGRES = new PostgresDialect();
 
-  /** CockroachDB takes requests of 16 MiB ({@code sql.conn.max_read_buffer_message_size}). */
+  /**
+   * CockroachDB accepts requests of up to 16 MiB ({@code sql.conn.max_read_buffer_message_size}).
+   */
   private static final int PACKET_BYTES = 4 << 20;
 
   private static final Map<Bulk, String> OWN_SQL =
@@ -60,7 +62,9 @@ record PlainDialect(Product.Kind product) implements Dialect {
     return changed;
   }
 
-  /** On YugabyteDB a serializable read locks what it has read, and would stop the writer. */
+  /**
+   * On YugabyteDB, a serializable read locks the rows that it reads, and would block the writer.
+   */
   @Override
   public int readerIsolation() {
     return product == Product.Kind.YUGABYTEDB
@@ -68,7 +72,9 @@ record PlainDialect(Product.Kind product) implements Dialect {
         : Connection.TRANSACTION_SERIALIZABLE;
   }
 
-  /** Serializable, because nothing but the database's order keeps a former owner from writing. */
+  /**
+   * Uses serializable isolation, because only the database's ordering keeps a former owner from writing.
+   */
   @Override
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
@@ -83,7 +89,9 @@ record PlainDialect(Product.Kind product) implements Dialect {
     return Optional.empty();
   }
 
-  /** After a time-out, a commit may still be on its way between the nodes. */
+  /**
+   * After a timeout, a commit may still be in flight between the nodes.
+   */
   @Override
   public boolean isUndone(SQLException failedCommit) {
     return SqlFailure.isSerializationFailure(failedCommit);
@@ -95,14 +103,13 @@ record PlainDialect(Product.Kind product) implements Dialect {
   }
 
   /**
-   * An ordinary transaction that reads while others write can be told to begin again, and what a
-   * backup has written by then cannot be taken back. Each product has a kind that is never told so.
+   * An ordinary transaction that reads while others write can be forced to restart, but a backup cannot take back the data that it has already written. Each product has a kind of transaction that never restarts.
    */
   @Override
   public void freeze(Handle handle) throws SQLException {
     String kind = "isolation level serializable, read only, deferrable";
     if (product == Product.Kind.COCKROACHDB) {
-      // Reading the newest group moves the moment behind all that was acknowledged.
+      // Reading the newest group moves the timestamp past all acknowledged commits.
       String now = "select cluster_logical_timestamp(), max(group_no) from mq_group";
       BigDecimal moment =
           SerializationFailures.repeated(() -> handle.select(now).mapTo(BigDecimal.class).one());
@@ -113,8 +120,7 @@ record PlainDialect(Product.Kind product) implements Dialect {
   }
 
   /**
-   * CockroachDB syncs the logs of its replicas before it answers. YugabyteDB does so only with the
-   * flag {@code durable_wal_write}, and neither tells a session how many replicas there are.
+   * CockroachDB syncs the logs of its replicas before it responds. YugabyteDB does so only with the flag {@code durable_wal_write}. Neither tells a session how many replicas there are.
    */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {

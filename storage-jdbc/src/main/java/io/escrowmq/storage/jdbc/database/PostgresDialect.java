@@ -14,8 +14,7 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL 14 and later. Few rows travel as arrays, one parameter per column; many are copied,
- * which takes a round trip more and half the time for each row.
+ * PostgreSQL 14 and later. A few rows are sent as arrays, one parameter per column. Many rows are sent with {@code copy}, which takes one more round trip but half the time per row.
  */
 record PostgresDialect() implements Dialect {
 
@@ -26,7 +25,9 @@ record PostgresDialect() implements Dialect {
     return "postgresql";
   }
 
-  /** In SQL_ASCII the database keeps what it is given, without a look at it. */
+  /**
+   * With SQL_ASCII, the database stores the given bytes without interpreting them.
+   */
   @Override
   public Optional<String> narrow(Handle handle) {
     String encoding = show(handle, "server_encoding");
@@ -46,9 +47,7 @@ record PostgresDialect() implements Dialect {
   }
 
   /**
-   * Every query here is meant to go through an index. The planner thinks otherwise of a table whose
-   * few live rows it has counted, such as that of the holds, and of a partition that is young: it
-   * joins by reading the whole of it, and with it all dead rows that an old snapshot keeps there.
+   * Forces index access, for which every query here is designed. The planner would choose otherwise for a table with few live rows, such as the table of holds, and for a new partition: it would join by scanning the whole table, including all dead rows that an old snapshot retains.
    */
   @Override
   public void prepare(Handle handle) {
@@ -66,14 +65,18 @@ record PostgresDialect() implements Dialect {
     handle.execute("set tcp_keepalives_count = 3");
   }
 
-  /** A durable write means durable even where the database's default is not. */
+  /**
+   * Makes commits synchronous, so that a durable write is durable even if the database's default is not.
+   */
   static void awaitTheDisk(Handle handle) {
     if (show(handle, "synchronous_commit").equals("off")) {
       handle.execute("set synchronous_commit = on");
     }
   }
 
-  /** A server that was stopped in the middle of a write must not block others for ever. */
+  /**
+   * A server that was stopped in the middle of a write must not block others forever.
+   */
   static void limitWaits(Handle handle) {
     handle.execute("set idle_in_transaction_session_timeout = 15000");
     handle.execute("set lock_timeout = 10000");
@@ -105,8 +108,7 @@ record PostgresDialect() implements Dialect {
   }
 
   /**
-   * The first query fixes what the transaction sees, but not which tables there are: the retention
-   * could drop partitions that were not read yet. So they are locked before it, against that alone.
+   * The first query fixes the rows that the transaction sees, but not the set of tables: retention could drop partitions that were not read yet. The partitions are therefore locked first, in a mode that blocks only that.
    */
   @Override
   public void freeze(Handle handle) throws SQLException {
@@ -115,8 +117,7 @@ record PostgresDialect() implements Dialect {
   }
 
   /**
-   * A relaxed commit is still in the memory of the database. A commit waits for replicas if the
-   * database names synchronous ones and the session does not ask for less.
+   * A relaxed commit is only in the database's memory. A commit waits for replicas if the database has synchronous standbys and the session does not request less.
    */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {

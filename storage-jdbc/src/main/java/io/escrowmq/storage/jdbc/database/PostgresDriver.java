@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.Properties;
 import org.jdbi.v3.core.Handle;
 
-/** PostgreSQL, and the distributed databases that speak its protocol. */
+/**
+ * PostgreSQL, and the distributed databases that use its protocol.
+ */
 record PostgresDriver() implements Driver {
 
   private static final String TABLES =
@@ -25,15 +27,16 @@ record PostgresDriver() implements Driver {
     return properties;
   }
 
-  /** A standby would be read, and answer with what was true a while ago. */
+  /**
+   * Connects only to the primary, because a standby would return stale data.
+   */
   @Override
   public Map<String, String> fixedProperties() {
     return Map.of("targetServerType", "primary");
   }
 
   /**
-   * On PostgreSQL itself the tables decide, once they are there: the two dialects keep other
-   * servers away by different means, so all servers of a store must use the same.
+   * On PostgreSQL itself, existing tables determine the dialect. The two dialects exclude other servers by different means, so all servers of a store must use the same one.
    */
   @Override
   public Dialect dialect(Handle handle, JdbcOptions options) throws SQLException {

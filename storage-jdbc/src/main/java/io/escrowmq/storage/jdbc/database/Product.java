@@ -5,14 +5,14 @@ import java.util.Locale;
 import org.jdbi.v3.core.Handle;
 
 /**
- * What a database server says that it is. Several products answer to one URL, and what they can do
- * is never found out by trying: a lock function may be a stub that says yes to everybody.
- *
- * @param version the server's own words
+ * The product that a database server reports itself to be. Several products accept the same kind of URL, and their capabilities are never probed, because a lock function may be a stub that always succeeds.
+ * @param version the version string that the server reports
  */
 public record Product(Kind kind, String version) {
 
-  /** The products that are told apart. */
+  /**
+   * The products that are distinguished.
+   */
   public enum Kind {
     POSTGRESQL,
     YUGABYTEDB,
@@ -22,12 +22,16 @@ public record Product(Kind kind, String version) {
     GALERA,
     TIDB,
     OCEANBASE,
-    /** Any other server that speaks MySQL's protocol. */
+    /**
+     * Any other server that uses MySQL's protocol.
+     */
     MYSQL,
     H2
   }
 
-  /** Asks the server. */
+  /**
+   * Queries the server.
+   */
   public static Product of(Handle handle) throws SQLException {
     String url = handle.getConnection().getMetaData().getURL();
     if (url.startsWith("jdbc:h2:")) {
@@ -64,7 +68,9 @@ public record Product(Kind kind, String version) {
     return new Product(words.contains("mariadb") ? Kind.MARIADB : Kind.MYSQL, version);
   }
 
-  /** A server that was built without Galera has no such variable. */
+  /**
+   * Whether the server is a Galera node. A server that was built without Galera has no such variable.
+   */
   static boolean isGaleraNode(Handle handle) {
     return handle
         .select("show global variables like 'wsrep_on'")
@@ -74,7 +80,9 @@ public record Product(Kind kind, String version) {
         .isPresent();
   }
 
-  /** Name and version, for people. */
+  /**
+   * Returns the name and version for display.
+   */
   public String description() {
     return switch (kind) {
       case POSTGRESQL, COCKROACHDB, H2 -> version;

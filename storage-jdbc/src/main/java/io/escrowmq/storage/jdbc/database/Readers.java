@@ -36,8 +36,8 @@ public final class Readers implements Reads, AutoCloseable {
     config.setConnectionTimeout(PATIENCE_MS);
     config.setValidationTimeout(PATIENCE_MS / 2);
     config.setInitializationFailTimeout(-1);
-    // Named, because a pool that learns it from its first connection never recovers if the database
-    // dies just then.
+    // Set explicitly, because a pool that takes the level from its first connection never recovers
+    // if the database fails at that moment.
     int isolation =
         connections
             .knownDialect()
@@ -48,7 +48,9 @@ public final class Readers implements Reads, AutoCloseable {
     this.jdbi = JdbiFactory.create(pool::getConnection);
   }
 
-  /** Runs a read on a connection of the pool, and again if it meets a serialization failure. */
+  /**
+   * Runs a read on a pooled connection, and retries it after a serialization failure.
+   */
   @Override
   public <T> T read(HandleCallback<T, SQLException> read) {
     checkOpen();
@@ -64,8 +66,7 @@ public final class Readers implements Reads, AutoCloseable {
   }
 
   /**
-   * Runs a read on a connection of its own if the pool has none at all: after an outage the pool
-   * waits longer and longer before it tries again, and the database may be back long since.
+   * Runs a read on a separate connection if the pool has none at all. After an outage the pool backs off for longer and longer, and the database may have recovered long before.
    */
   private <T> T besideThePool(
       HandleCallback<T, SQLException> read, SQLTransientConnectionException why) {

@@ -5,7 +5,9 @@ import io.escrowmq.spi.storage.StorageException;
 import java.sql.SQLException;
 import org.jdbi.v3.core.HandleCallback;
 
-/** Reads of a store's tables. */
+/**
+ * Runs reads on a store's tables.
+ */
 public interface Reads {
 
   /**
@@ -16,7 +18,9 @@ public interface Reads {
    */
   <T> T read(HandleCallback<T, SQLException> read);
 
-  /** A hold id as a parameter of a query. */
+  /**
+   * Converts a hold id to a query parameter.
+   */
   Object id(HoldId id);
 
   /** Fails if the store was closed. */

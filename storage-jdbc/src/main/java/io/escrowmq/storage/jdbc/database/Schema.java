@@ -18,8 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tables: created and upgraded by the server, or by an administrator who runs the same scripts.
- * The table {@code mq_schema} says which version is there; nothing else is guessed from.
+ * Checks the tables, which are created and upgraded either by the server or by an administrator who runs the same scripts. The version comes only from the table {@code mq_schema}.
  */
 public final class Schema {
 
@@ -49,8 +48,7 @@ public final class Schema {
   }
 
   /**
-   * Tables that belong together: a suffix for the folder of their scripts, the table that says
-   * which version they have, and the one where their migrations are recorded.
+   * A set of related tables: the suffix of the folder with their scripts, the table with their version, and the table with their migration history.
    */
   record Part(String suffix, String versions, String history) {}
 
@@ -58,7 +56,9 @@ public final class Schema {
     return VENDORS;
   }
 
-  /** The scripts of a known vendor, for administrators who run them by hand. */
+  /**
+   * Returns the scripts of a known vendor, for administrators who run them manually.
+   */
   public static String script(String vendor) {
     if (!VENDORS.contains(vendor)) {
       throw new IllegalArgumentException(
@@ -68,10 +68,8 @@ public final class Schema {
   }
 
   /**
-   * The scripts for servers that share a database: the tables of the cluster in one schema, a store
-   * in each of the schemas beside it.
-   *
-   * @param schema that the servers' URL names
+   * Returns the scripts for servers that share a database: the cluster's tables in one schema, and a store in each of the sibling schemas.
+   * @param schema the schema that the servers' URL names
    * @throws IllegalArgumentException if servers cannot share a database of this vendor
    */
   public static String sharedScript(String vendor, String schema, int shards) {
@@ -141,7 +139,8 @@ public final class Schema {
           .dataSource(new PlainDataSource(connections, "migration"))
           .locations("classpath:" + FOLDER + connections.dialect().vendor() + part.suffix())
           .table(part.history())
-          // Other tables may live in this schema, and an administrator may have begun by hand.
+          // The schema may contain other tables, and an administrator may have run the first
+          // scripts manually.
           .baselineOnMigrate(true)
           .baselineVersion(Integer.toString(found))
           .load()
@@ -150,18 +149,14 @@ public final class Schema {
       throw notCreated(
           e,
           halfApplied()
-              ? ("The database keeps the part that was made, and the failure in %1$s. Remove the"
-                      + " cause, then run: delete from %1$s where not success; and start again: the"
-                      + " script goes on where it broke off.")
+              ? ("The database keeps the part that was created, and records the failure in" + " %1$s. Remove the cause, then run: delete from %1$s where not success; and" + " start again: the script resumes where it failed.")
                   .formatted(part.history())
               : grantOrScript());
     }
   }
 
   /**
-   * Flyway needs a lock to take turns with other servers. These scripts need none, and no
-   * transaction either: each statement may be repeated, and the last one says that all are done.
-   * Two servers that make one table at the same moment can still fail, so they try again.
+   * Runs the script without Flyway, which needs a lock to coordinate with other servers. These scripts need neither a lock nor a transaction: each statement is idempotent, and the last one records that all are done. Two servers that create a table concurrently can still fail, so statements are retried.
    */
   private void runScript(Handle handle) {
     String script = part(part, connections.dialect().vendor()).replaceAll("(?m)^\\s*--.*$", "");
@@ -183,7 +178,7 @@ public final class Schema {
         }
         if (run >= MOST_RUNS && !SerializationFailures.again(e, run)) {
           throw notCreated(
-              SqlFailure.unwrap(e), grantOrScript() + " The script goes on where it broke off.");
+              SqlFailure.unwrap(e), grantOrScript() + " The script resumes where it failed.");
         }
       }
     }
@@ -207,7 +202,9 @@ public final class Schema {
         + "' prints.";
   }
 
-  /** True if a migration failed and the database could not take it back as a whole. */
+  /**
+   * Whether a migration failed and the database could not roll it back completely.
+   */
   private boolean halfApplied() {
     try (Handle handle = connections.open("schema")) {
       return handle
@@ -240,7 +237,9 @@ public final class Schema {
     return found;
   }
 
-  /** True if there are tables, of any version. Creates no database. */
+  /**
+   * Whether the tables exist, in any version. Creates no database.
+   */
   public boolean exists() throws SQLException {
     try (Handle handle = connections.openExisting("schema")) {
       return found(handle) != NONE;

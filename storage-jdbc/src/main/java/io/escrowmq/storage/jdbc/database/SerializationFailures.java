@@ -6,15 +6,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * A distributed database rolls a transaction back whenever it cannot order it among others, at any
- * statement and at the commit. That is no fault: the work is done again.
+ * Retries work after serialization failures. A distributed database rolls a transaction back whenever it cannot order it among others, at any statement or at the commit. This is normal, and the work is simply repeated.
  */
 public final class SerializationFailures {
 
   /**
-   * With the pauses, more than a second of nothing but such failures. They are many because each
-   * statement of a batch can fail: if one of ten does, a batch with twenty gets through one time in
-   * eight.
+   * With the pauses, this allows more than a second of consecutive failures. The limit is high because each statement of a batch can fail: if one in ten does, a batch of twenty succeeds only one time in eight.
    */
   private static final int MOST_ATTEMPTS = 400;
 
@@ -22,13 +19,17 @@ public final class SerializationFailures {
 
   private SerializationFailures() {}
 
-  /** Work that leaves nothing behind when it fails. */
+  /**
+   * Work that has no effect if it fails.
+   */
   @FunctionalInterface
   public interface Work<T> {
     T run() throws SQLException;
   }
 
-  /** Does the work, and again after each serialization failure. */
+  /**
+   * Runs the work, and retries it after each serialization failure.
+   */
   public static <T> T repeated(Work<T> work) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -42,9 +43,8 @@ public final class SerializationFailures {
   }
 
   /**
-   * True, after a short pause, if a failure is worth another one.
-   *
-   * @param attempt the one that failed, from 1
+   * Whether a failure should be retried. Pauses briefly before returning true.
+   * @param attempt the number of the failed attempt, from 1
    */
   public static boolean again(Exception failure, int attempt) {
     if (!SqlFailure.isSerializationFailure(failure) || attempt >= MOST_ATTEMPTS) {

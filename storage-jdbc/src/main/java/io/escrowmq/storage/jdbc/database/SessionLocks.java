@@ -4,30 +4,36 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * Locks on the schema of a connection, which last as long as its session and hold for everybody who
- * can write there. Stateless.
+ * Locks on a connection's schema. They last as long as the session, and exclude all clients that can write to that schema. Stateless.
  */
 public sealed interface SessionLocks {
 
-  /** Takes the store for this connection; false if another one has it. */
+  /**
+   * Locks the store for this connection. Returns false if another connection holds the lock.
+   */
   boolean own(Handle handle);
 
   /**
-   * Ends the connection of another server that has the store, so that its locks and its unfinished
-   * work go. Only for whoever was given the store by a lease.
+   * Terminates the connection of another server that holds the store, which releases its locks and rolls back its unfinished work. Only for the holder of the store's lease.
    */
   void evict(Handle handle);
 
-  /** Takes the turn to make what servers share; false if another connection has it. */
+  /**
+   * Takes the lock for creating the objects that servers share. Returns false if another connection holds it.
+   */
   boolean takeTurn(Handle handle);
 
   /** Advisory locks. */
   record Postgres() implements SessionLocks {
 
-    /** First half of the lock that the owner of a store holds; spells "EMQ1". */
+    /**
+     * The first half of the key of the store owner's lock; spells "EMQ1".
+     */
     private static final int STORE = 0x454D5131;
 
-    /** First half of the lock of whoever prepares the database; spells "EMQ2". */
+    /**
+     * The first half of the key of the lock for preparing the database; spells "EMQ2".
+     */
     private static final int TURN = 0x454D5132;
 
     private static final String TRY = "select pg_try_advisory_lock(?, hashtext(current_schema()))";
@@ -54,13 +60,17 @@ public sealed interface SessionLocks {
     }
   }
 
-  /** Named locks, which only one machine knows: not for Galera. */
+  /**
+   * Named locks, which are local to one machine and therefore unsuitable for Galera.
+   */
   record MariaDb() implements SessionLocks {
 
     /** {@code sha1} keeps the name below the 64 characters that a lock's name may have. */
     private static final String NAME = "concat(?, sha1(coalesce(database(), '')))";
 
-    /** Waits a second: a session that was killed keeps its locks longer than its connection. */
+    /**
+     * Waits for a second, because a killed session keeps its locks longer than its connection.
+     */
     private static final String TRY = "select get_lock(" + NAME + ", 1)";
 
     private static final String STORE = "escrowmq-";
@@ -93,7 +103,9 @@ public sealed interface SessionLocks {
     }
   }
 
-  /** The lock file of an embedded database keeps everybody else away. */
+  /**
+   * The lock file of an embedded database already excludes all other servers.
+   */
   record Embedded() implements SessionLocks {
 
     @Override
@@ -103,7 +115,7 @@ public sealed interface SessionLocks {
 
     @Override
     public void evict(Handle handle) {
-      // There is nobody else.
+      // No other server can be connected.
     }
 
     @Override

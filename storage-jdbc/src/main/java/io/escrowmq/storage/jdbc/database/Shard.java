@@ -5,8 +5,7 @@ import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;
 
 /**
- * A part of a shared database: its schema, that of the tables which all servers share, and the
- * lease under which this server works on it.
+ * A shard of a shared database: its schema, the schema of the tables that all servers share, and the lease under which this server uses the shard.
  */
 public record Shard(String schema, String cluster, ShardLease lease) {
 

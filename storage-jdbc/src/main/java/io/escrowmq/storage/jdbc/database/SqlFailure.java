@@ -13,17 +13,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a database's complaint means for the work that met it. */
+/**
+ * Classifies a database error by its meaning for the failed operation.
+ */
 public enum SqlFailure {
-  /** The transaction was rolled back in favour of another: do it again. */
+  /**
+   * The transaction was rolled back in favor of another one, and can be retried.
+   */
   RETRY,
-  /** The connection or the database is gone. */
+  /**
+   * The connection or the database is unavailable.
+   */
   LOST,
-  /** There is no room. */
+  /**
+   * The database is out of space.
+   */
   FULL,
-  /** The database cannot do this now, whatever the data: it lacks memory, or its role a right. */
+  /**
+   * The database currently cannot do this for any data: it lacks memory, or the role lacks a privilege.
+   */
   UNABLE,
-  /** The database does not take this data. */
+  /**
+   * The database rejects this data.
+   */
   REFUSED;
 
   private static final Logger LOG = LoggerFactory.getLogger(SqlFailure.class);
@@ -37,24 +49,24 @@ public enum SqlFailure {
   private static final Set<String> FULL_STATES = Set.of("53100");
 
   /**
-   * Connections used up, shut down, idle for too long, in a transaction for too long; read-only (a
-   * standby, or the primary of yesterday); what H2 says of a database that was closed; and what
-   * CockroachDB says when it does not know itself whether a statement was carried out.
+   * Too many connections, shutdown, idle timeout, transaction timeout; read-only (a standby or a former primary); H2's errors for a closed database; and CockroachDB's error when it does not know whether a statement was executed.
    */
   private static final Set<String> LOST_STATES =
       Set.of(
           "53300", "57P01", "57P02", "57P03", "57P04", "57P05", "25006", "25P03", "25P04", "90067",
           "90098", "90121", "40003");
 
-  /** PostgreSQL's classes of insufficient resources, failures of its system and of itself. */
+  /**
+   * PostgreSQL's error classes for insufficient resources, system errors and internal errors.
+   */
   private static final Set<String> UNABLE_CLASSES = Set.of("53", "58", "XX");
 
   private static final Set<String> MISSING_TABLE_STATES =
       Set.of("42P01", "42S02", "42S03", "42S04");
   private static final Set<String> MISSING_RIGHT_STATES = Set.of("42501", "90096");
 
-  // MariaDB says HY000 of much that matters, so its numbers count. PostgreSQL's driver has no
-  // numbers, those of H2 have five digits.
+  // MariaDB reports HY000 for many important errors, so its error codes are used. PostgreSQL's
+  // driver has no error codes, and those of H2 have five digits.
   /** Record changed, lock wait timeout, deadlock. */
   private static final Set<Integer> RETRY_CODES = Set.of(1020, 1205, 1213);
 
@@ -62,14 +74,14 @@ public enum SqlFailure {
   private static final Set<Integer> FULL_CODES = Set.of(3, 1021, 1026, 1114);
 
   /**
-   * Memory or connections used up, statement unknown (the connection was replaced on the way),
-   * read-only (a standby, or the primary of yesterday; the whole server, or InnoDB), statement
-   * killed or out of time (a commit too, with an outcome to be found out), connection killed.
+   * Out of memory or connections; unknown statement (the connection was replaced in transit); read-only (a standby or a former primary; the whole server, or InnoDB); statement killed or timed out (including a commit, whose outcome must then be determined); connection killed.
    */
   private static final Set<Integer> LOST_CODES =
       Set.of(1037, 1041, 1203, 1243, 1290, 1317, 1836, 1874, 1927, 1969);
 
-  /** No right to the database, to a table, to a column, to an operation. */
+  /**
+   * Missing privilege on the database, a table, a column or an operation.
+   */
   private static final Set<Integer> MISSING_RIGHT_CODES = Set.of(1044, 1142, 1143, 1227);
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -88,7 +100,9 @@ public enum SqlFailure {
         : new SQLException(failure.getMessage(), failure);
   }
 
-  /** Classifies by the SQLSTATE of the failure or of one behind it. */
+  /**
+   * Classifies a failure by its SQLSTATE or that of a chained exception.
+   */
   public static SqlFailure of(Exception failure) {
     for (Throwable cause : unwrap(failure)) {
       if (cause instanceof SQLException one) {
@@ -101,7 +115,9 @@ public enum SqlFailure {
     return REFUSED;
   }
 
-  /** True if the transaction was rolled back because of another one, without a long wait. */
+  /**
+   * Whether the transaction was rolled back because of another one, without a long wait.
+   */
   static boolean isSerializationFailure(Exception failure) {
     if (of(failure) != RETRY) {
       return false;
@@ -114,24 +130,32 @@ public enum SqlFailure {
     return false;
   }
 
-  /** True if the database says that it is starting or recovering: it will be there. */
+  /**
+   * Whether the database reports that it is starting or recovering, and will therefore become available.
+   */
   static boolean isStarting(SQLException failure) {
     return "57P03".equals(failure.getSQLState());
   }
 
-  /** True if a row with the same key is there already. */
+  /**
+   * Whether a row with the same key already exists.
+   */
   public static boolean isDuplicate(Exception failure) {
     String state = unwrap(failure).getSQLState();
     return state != null && state.startsWith("23");
   }
 
-  /** True if a table is not there. */
+  /**
+   * Whether a table does not exist.
+   */
   public static boolean isMissingTable(@Nullable Throwable failure) {
     return failure instanceof SQLException complaint
         && MISSING_TABLE_STATES.contains(state(complaint));
   }
 
-  /** True if the server's role may not do this. */
+  /**
+   * Whether the server's role lacks a privilege.
+   */
   static boolean isMissingRight(SQLException failure) {
     return isOneOf(failure, MISSING_RIGHT_STATES, MISSING_RIGHT_CODES);
   }
@@ -171,33 +195,37 @@ public enum SqlFailure {
     return failure.getSQLState() == null ? "" : failure.getSQLState();
   }
 
-  /** What a write is told that certainly did not happen. */
+  /**
+   * Returns the exception for a write that certainly did not happen.
+   */
   public static StorageException.Overloaded notWritten(String why) {
     return withoutStack(
         new StorageException.Overloaded("nothing was written: " + why, RETRY_AFTER));
   }
 
-  /** What a write is told that the database was given and did not answer. */
+  /**
+   * Returns the exception for a write that was sent to the database and got no response.
+   */
   public static StorageException.Unavailable unanswered(Duration waited) {
     return withoutStack(
         StorageException.retriable(
             "the database did not answer within "
                 + waited.toMillis()
                 + " ms: whether this was written is not known",
-            "Check what the database is busy with (pg_stat_activity, its disk); the engine goes on"
-                + " by itself."));
+            "Check what the database is busy with (pg_stat_activity, its disk); the engine" + " recovers automatically."));
   }
 
   /**
-   * A database that is away is no defect whose place somebody would look for: whoever logs it gets
-   * a line.
+   * Removes the stack trace. An unavailable database is not a defect in the code, so one log line is enough.
    */
   private static <T extends StorageException> T withoutStack(T outage) {
     outage.setStackTrace(new StackTraceElement[0]);
     return outage;
   }
 
-  /** What a read is told, and a write whose outcome nobody knows. */
+  /**
+   * Returns the exception for a failed read, or for a write whose outcome is unknown.
+   */
   public static StorageException.Unavailable unavailable(String what, Throwable thrown) {
     Throwable cause = withoutJdbi(thrown);
     String message = what + ": " + firstLine(cause);
@@ -205,19 +233,21 @@ public enum SqlFailure {
         "Check that the database is up and reachable with the configured URL; the engine reconnects"
             + " by itself.";
     if (cause instanceof SQLException failure && of(failure) == LOST) {
-      LOG.debug("the database is away", failure);
+      LOG.debug("the database is unavailable", failure);
       return withoutStack(StorageException.retriable(message, remedy));
     }
     return StorageException.retriable(message, remedy, cause);
   }
 
-  /** The message of a failure without its details. */
+  /**
+   * Returns the first line of a failure's message, without the details.
+   */
   public static String firstLine(Throwable thrown) {
     Throwable failure = withoutJdbi(thrown);
     String message = String.valueOf(failure.getMessage());
     int end = message.indexOf('\n');
     String line = end < 0 ? message : message.substring(0, end);
-    // PostgreSQL's driver only says that an attempt has failed.
+    // PostgreSQL's driver only reports that the connection attempt failed.
     return failure.getCause() instanceof UnknownHostException unknown
         ? line + " (unknown host: " + unknown.getMessage() + ")"
         : line;

@@ -2,7 +2,9 @@ package io.escrowmq.storage.jdbc.database;
 
 import java.sql.SQLException;
 
-/** The database is not as its owner left it: somebody else owns the store now. */
+/**
+ * Signals that the database is not in the state in which its owner left it, because another server now owns the store.
+ */
 public final class StoreTakenOver extends SQLException {
 
   private static final long serialVersionUID = 1L;

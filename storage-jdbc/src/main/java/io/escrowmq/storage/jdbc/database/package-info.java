@@ -1,7 +1,5 @@
 /**
- * What databases do differently, and connections to them. A {@code Driver} connects and asks which
- * {@code Product} answers; {@code Dialect} is where a new database goes; {@code SqlFailure} says
- * what an error means to the store.
+ * The differences between databases, and connections to them. A {@code Driver} connects and determines the {@code Product}. A new database needs a {@code Dialect}. {@code SqlFailure} classifies errors for the store.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.database;

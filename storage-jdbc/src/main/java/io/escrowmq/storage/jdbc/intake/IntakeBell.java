@@ -13,12 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How an idle mover is woken. Calling costs every commit that calls a lock that all such commits
- * share, so applications call only while a row of the table of movers says that somebody sleeps:
- * under load nobody does. Whoever commits between a look at the table and the row that says so does
- * not call; the next look finds what it left.
- *
- * <p>Used by one thread.
+ * Wakes an idle mover with database notifications. Every notifying commit takes a lock that all such commits share, so applications notify only while a row in the table of movers says that a mover is asleep, which under load is never the case. An application that commits between a poll of the intake and the update of that row does not notify; the next poll finds its rows. <p>Not thread-safe.
  */
 public final class IntakeBell {
 
@@ -35,7 +30,9 @@ public final class IntakeBell {
     this.connections = connections;
   }
 
-  /** Waits, but not longer than until somebody calls. */
+  /**
+   * Waits until the timeout or until a notification arrives.
+   */
   public void await(Duration atMost, boolean idle) {
     if (!idle || !calls()) {
       wake();
@@ -46,13 +43,16 @@ public final class IntakeBell {
       if (!sleep()) {
         pause(atMost);
       }
-      // Whatever was committed before the row said so did not call: look first.
+      // Rows that were committed before the mover was marked as asleep caused no notification, so
+      // poll first.
       return;
     }
     listen(atMost);
   }
 
-  /** Gives the connection back. */
+  /**
+   * Closes the listening connection.
+   */
   public void close() {
     wake();
     drop();
@@ -73,7 +73,7 @@ public final class IntakeBell {
       asleep = true;
       return true;
     } catch (SQLException | JdbiException | StorageException e) {
-      LOG.debug("no calls for now, looking instead", e);
+      LOG.debug("notifications are unavailable, polling instead", e);
       drop();
       return false;
     }
@@ -85,7 +85,7 @@ public final class IntakeBell {
       try {
         mark(false);
       } catch (StorageException e) {
-        LOG.debug("applications go on calling; the next sleep ends that", e);
+        LOG.debug("applications keep notifying until the mover's next sleep has ended", e);
       }
     }
   }
@@ -111,7 +111,7 @@ public final class IntakeBell {
       int patienceMs = (int) Math.max(1, atMost.toMillis());
       var _ = handle.getConnection().unwrap(PGConnection.class).getNotifications(patienceMs);
     } catch (SQLException e) {
-      LOG.debug("the connection for calls was lost, looking instead", e);
+      LOG.debug("the connection for notifications was lost, polling instead", e);
       drop();
       asleep = false;
     }
@@ -128,7 +128,7 @@ public final class IntakeBell {
       try {
         handle.close();
       } catch (JdbiException e) {
-        LOG.debug("closing a connection failed, as it does when it is broken", e);
+        LOG.debug("closing a connection failed, which is normal for a broken connection", e);
       }
     }
   }

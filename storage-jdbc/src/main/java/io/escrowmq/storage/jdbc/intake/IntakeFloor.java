@@ -7,14 +7,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Up to which id no row is left or can come. A transaction locks the table before the database
- * gives its row an id, and until it ends. So once all transactions have ended that had the lock
- * when an id was already given, whatever has a lower id can be seen, or never will be; and what was
- * seen and is still there ends the range. A number that proves wrong, as it may where rows are
- * written by replication with the ids of another server, is mended by a look at everything once a
- * minute.
- *
- * <p>One thread changes it, any may read it.
+ * Tracks the id up to which no intake row remains or can still appear. A transaction locks the table before the database assigns an id to its row, and holds the lock until it ends. Once all transactions that held the lock when an id was already assigned have ended, every lower id is either visible or never will be. The first visible row that is still present bounds the range. The watermark can be wrong, for example if replication writes rows with the ids of another server, so a full scan corrects it once a minute. <p>One thread modifies the watermark, and any thread may read it.
  */
 final class IntakeFloor {
 
@@ -22,18 +15,26 @@ final class IntakeFloor {
   private static final long MEND_NS = TimeUnit.MINUTES.toNanos(1);
   private static final long ASK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** After so many rows it asks at once: each look passes over all that are dead and not below. */
+  /**
+   * After this many rows, the writers are queried immediately, because each poll scans all dead rows above the watermark.
+   */
   private static final int MANY_ROWS = 500;
 
   private volatile long number = EVERYTHING;
 
-  /** Every row up to here can be seen, if there is one. */
+  /**
+   * Every existing row up to this id is visible.
+   */
   private long decided = EVERYTHING;
 
-  /** The same as soon as none of the writers is left. */
+  /**
+   * The value of {@code decided} as soon as all tracked writers have ended.
+   */
   private long next = EVERYTHING;
 
-  /** The number before a look at everything. */
+  /**
+   * The watermark before a full scan.
+   */
   private long doubted = EVERYTHING;
 
   private Set<String> writers = Set.of();
@@ -47,12 +48,16 @@ final class IntakeFloor {
     this.mendedNs = nowNs;
   }
 
-  /** Only rows with a higher id are to be looked at. */
+  /**
+   * Returns the watermark. Only rows with a higher id need to be read.
+   */
   long number() {
     return number;
   }
 
-  /** The database may be another one: nothing is known of it. */
+  /**
+   * Resets all state, because the database may have been replaced.
+   */
   void forget() {
     number = EVERYTHING;
     decided = EVERYTHING;
@@ -61,7 +66,9 @@ final class IntakeFloor {
     writers = Set.of();
   }
 
-  /** Begins a look; true if it is worth knowing before it who writes. */
+  /**
+   * Begins a poll. Returns true if the writing transactions should be queried first.
+   */
   boolean asksForWriters(long nowNs) {
     if (nowNs - mendedNs >= MEND_NS) {
       mendedNs = nowNs;
@@ -76,7 +83,9 @@ final class IntakeFloor {
     return asks;
   }
 
-  /** These transactions have the lock. */
+  /**
+   * Records the transactions that currently hold the lock.
+   */
   void writing(Set<String> now) {
     if (Collections.disjoint(writers, now)) {
       decided = next;
@@ -85,14 +94,16 @@ final class IntakeFloor {
     }
   }
 
-  /** A look has ended, and found these rows, in the order of their ids. */
+  /**
+   * Records the rows that a poll found, in id order.
+   */
   void looked(List<IntakeRow> found) {
     if (found.isEmpty()) {
       number = decided;
       return;
     }
     if (found.getFirst().id() <= doubted) {
-      // Somebody has let the ids begin anew.
+      // The id sequence was restarted.
       forget();
     }
     doubted = EVERYTHING;

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads an intake table and takes rows out of it, on connections of a pool. */
+/**
+ * Reads and removes the rows of an intake table, on pooled connections.
+ */
 public final class IntakeRows {
 
   private static final Logger LOG = LoggerFactory.getLogger(IntakeRows.class);
@@ -35,7 +37,9 @@ public final class IntakeRows {
       "id, topic, body, message_keys, tags, properties, ordering_key, deliver_at_ms,"
           + " enqueued_at_ms";
 
-  /** What is read; of a row that is no message nothing that may be longer than memory. */
+  /**
+   * The columns that are read. For an invalid row, values that might not fit into memory are omitted.
+   */
   private static final String READABLE =
       "id, left(topic, 128) as topic, case when defect = '' then body end as body,"
           + " case when defect = '' then message_keys end as message_keys,"
@@ -53,10 +57,8 @@ public final class IntakeRows {
   private volatile List<String> advice = List.of();
 
   /**
-   * The rows of a table.
-   *
-   * @param owner which store takes them, for people and for other stores; empty for the one in the
-   *     schema of the connections
+   * Creates the reader of a table.
+   * @param owner the name of the store that moves the rows, for operators and other stores; empty for the store in the connections' schema
    */
   public IntakeRows(Readers readers, IntakeScope scope, String owner, TimeSource time) {
     this.readers = readers;
@@ -78,7 +80,9 @@ public final class IntakeRows {
     return readers.connections().dialect();
   }
 
-  /** The name of one of the tables as it stands in statements. */
+  /**
+   * Returns the qualified name of one of the tables, for statements.
+   */
   public String table(String suffix) {
     String known = prefix;
     if (known == null) {
@@ -88,9 +92,11 @@ public final class IntakeRows {
     return known + "escrow_intake" + suffix;
   }
 
-  /** Finds out whether the tables are fit for use, and makes this store the one that uses them. */
+  /**
+   * Checks that the tables are usable, and claims them for this store.
+   */
   public long check() {
-    // Another server may stand in for the one that was there.
+    // Another database server may have replaced the previous one.
     floor.forget();
     try {
       State found =
@@ -122,7 +128,9 @@ public final class IntakeRows {
     }
   }
 
-  /** Says what could be better, once. */
+  /**
+   * Logs the recommendations for the administrator, once.
+   */
   private void advise() {
     List<String> found = readers.read(handle -> dialect().intake().advice(handle, this::table));
     if (!found.equals(advice)) {
@@ -133,7 +141,9 @@ public final class IntakeRows {
 
   private record State(int version, long source, String store) {}
 
-  /** What a store in this schema calls itself in an intake. */
+  /**
+   * Returns the name under which a store in this schema claims an intake.
+   */
   public static String ownerIn(@Nullable String schema) {
     return "the store in schema " + schema + " of this database";
   }
@@ -181,12 +191,16 @@ public final class IntakeRows {
     return found;
   }
 
-  /** Which rows there can be that belong here; its parameter is the floor's number. */
+  /**
+   * Returns the condition for the rows that can belong to this part. Its parameter is the watermark.
+   */
   private String where() {
     return " where id > ?" + (scope.parts() == 1 ? "" : " and " + dialect().intake().inPart(scope));
   }
 
-  /** Removes rows in a transaction of its own. */
+  /**
+   * Deletes rows in a separate transaction.
+   */
   public void remove(MovedRows moved) {
     Long[] ids = moved.ids().toArray(Long[]::new);
     String delete = "delete from " + table("") + " where enqueued_at_ms <= ? and <oneOf>";
@@ -202,7 +216,9 @@ public final class IntakeRows {
                 .execute());
   }
 
-  /** Puts a row aside. */
+  /**
+   * Moves a row to the table of rejected rows.
+   */
   public void reject(IntakeRow row, String reason) {
     String copy =
         "insert into "
@@ -254,7 +270,9 @@ public final class IntakeRows {
         .orElse(IntakeFigures.NONE);
   }
 
-  /** Executes a change in a transaction of its own; the number of rows that it changed. */
+  /**
+   * Executes an update in a separate transaction, and returns the number of changed rows.
+   */
   int update(String change, Object... values) {
     return readers.read(handle -> handle.execute(change, values));
   }
@@ -297,7 +315,9 @@ public final class IntakeRows {
     }
   }
 
-  /** A database that answers, but not with what is needed, is an administrator's business. */
+  /**
+   * Explains failures that an administrator must fix, where the database responds but rejects the login, lacks a privilege or lacks the tables.
+   */
   private StorageException explained(StorageException.Unavailable failure) {
     if (failure.getCause() instanceof SQLException sql && sql.getSQLState() != null) {
       String state = sql.getSQLState();

@@ -4,24 +4,26 @@ import io.escrowmq.storage.jdbc.database.Schema;
 import io.escrowmq.storage.jdbc.database.SchemaNames;
 import java.util.List;
 
-/** The tables and functions with which applications leave messages, as a script. */
+/**
+ * Provides the script for the tables and functions with which applications enqueue messages.
+ */
 public final class IntakeSchema {
 
   private static final List<String> VENDORS = List.of("postgresql", "postgresql-plain", "h2");
 
   private IntakeSchema() {}
 
-  /** The databases that have a script. */
+  /**
+   * Returns the databases that have a script.
+   */
   public static List<String> vendors() {
     return VENDORS;
   }
 
   /**
-   * The script, for administrators; servers never run it.
-   *
-   * @param schema where the tables go, best beside those of the application
-   * @throws IllegalArgumentException if there is no script for this vendor, or the schema's name
-   *     cannot be used
+   * Returns the script for administrators; servers never run it.
+   * @param schema the schema for the tables, preferably that of the application's tables
+   * @throws IllegalArgumentException if there is no script for this vendor, or the schema's name is invalid
    */
   public static String script(String vendor, String schema) {
     if (!VENDORS.contains(vendor)) {

@@ -4,7 +4,9 @@ import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.storage.jdbc.database.Readers;
 
-/** Applications' rows in a database that has nothing to do with the store. */
+/**
+ * An intake table in a database that is unrelated to the store.
+ */
 final class JdbcForeignIntake extends JdbcIntakeTable implements ForeignIntake {
 
   private final Readers readers;

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Intake tables in the databases that have a dialect. */
+/**
+ * Provides intake tables in the databases that have a dialect.
+ */
 public final class JdbcIntakeProvider implements IntakeProvider {
 
   private static final String SCHEMA = "schema";
@@ -19,11 +21,13 @@ public final class JdbcIntakeProvider implements IntakeProvider {
   private static final Pattern MEANT =
       Pattern.compile("\\s*(jdbc|postgres|postgresql|mariadb|mysql|h2):", Pattern.CASE_INSENSITIVE);
 
-  /** One for the mover, one for the figures. */
+  /**
+   * One connection for the mover and one for the metrics.
+   */
   private static final String CONNECTIONS = "2";
 
   /**
-   * Also takes what was meant to be such a URL, and says in {@link #open} what is wrong with it.
+   * Also accepts malformed URLs that were meant for these databases, so that {@link #open} can report the problem.
    */
   @Override
   public boolean accepts(String url) {

@@ -6,7 +6,9 @@ import io.escrowmq.spi.storage.IntakeTable;
 import java.time.Duration;
 import java.util.List;
 
-/** Applications' rows in a database, wherever their messages go. */
+/**
+ * An intake table in a database, regardless of where its messages are stored.
+ */
 abstract sealed class JdbcIntakeTable implements IntakeTable
     permits JdbcForeignIntake, JdbcStoreIntake {
 

@@ -12,15 +12,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
-/** Applications' rows beside the store's own tables: they go in the commit of their messages. */
+/**
+ * An intake table in the store's own database. Its rows are deleted in the same commit that stores their messages.
+ */
 public final class JdbcStoreIntake extends JdbcIntakeTable implements StoreIntake {
 
   private final BiConsumer<PreparedBatch, CompletableFuture<WriteReceipt>> writer;
 
   /**
-   * The table whose rows an owner accepted.
-   *
-   * @param writer takes a batch, and the future that is told what became of it
+   * Creates the table of an owner.
+   * @param writer accepts a batch and the future that receives its receipt
    */
   public JdbcStoreIntake(
       BiConsumer<PreparedBatch, CompletableFuture<WriteReceipt>> writer,

@@ -19,12 +19,7 @@ import org.jdbi.v3.core.statement.SqlStatements;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the journal table of a business database what became of a local transaction. The table has a
- * row {@code (key, 'C')} for each one that was committed, written by the transaction itself as its
- * last statement. The check inserts {@code (key, 'R')} unless there is a row, and reads what is
- * there: the unique key makes it wait for a transaction in flight, and makes one that comes too
- * late fail. Needs the rights to insert into this table and to read it, no others. PostgreSQL,
- * MariaDB, H2. Blocks, but for seconds only, even if the database's host vanishes; thread-safe.
+ * Determines the outcome of a local transaction from the journal table of a business database. The table has a row {@code (key, 'C')} for each committed transaction, which the transaction writes as its last statement. The check inserts {@code (key, 'R')} unless a row exists, and then reads the row. The unique key makes the check wait for a transaction in flight, and makes a transaction that comes too late fail. The check needs only the privileges to insert into and read this table. Supports PostgreSQL, MariaDB and H2. Blocks for a few seconds at most, even if the database's host disappears. Thread-safe.
  */
 public final class JournalCheck implements AutoCloseable {
 
@@ -36,7 +31,9 @@ public final class JournalCheck implements AutoCloseable {
   private static final NetworkLimits NETWORK =
       new NetworkLimits(CONNECT_SECONDS, STATEMENT_SECONDS + 1);
 
-  /** For an idle connection to prove that it still has a database. */
+  /**
+   * The timeout for validating an idle connection.
+   */
   private static final long VALIDATION_MS = 1_000;
 
   private static final String COMMITTED = "C";
@@ -47,10 +44,14 @@ public final class JournalCheck implements AutoCloseable {
   private final String insert;
   private final String select;
 
-  /** Whether the usual collation takes keys for equal that differ in case or trailing blanks. */
+  /**
+   * Whether the default collation treats keys as equal that differ in case or trailing spaces.
+   */
   private final boolean folds;
 
-  /** Connects only when it is asked. The URL of a database that is not known here is refused. */
+  /**
+   * Creates a check that connects on first use. Rejects the URL of an unsupported database.
+   */
   public JournalCheck(Place place) {
     JdbcUrl url = JdbcUrl.of(place.url());
     HikariConfig config = new HikariConfig();
@@ -64,19 +65,20 @@ public final class JournalCheck implements AutoCloseable {
     Map<String, String> properties = new HashMap<>(NETWORK.properties(url.text()));
     properties.putAll(url.parameters());
     if (url.text().startsWith("jdbc:postgresql:")) {
-      // A standby does not know the newest transactions, and takes no tombstones.
+      // A standby lacks the newest transactions and accepts no tombstones.
       properties.put("targetServerType", "primary");
     }
     properties.forEach(config::addDataSourceProperty);
     config.setInitializationFailTimeout(-1);
     config.setAutoCommit(true);
-    // Under repeatable read MariaDB deadlocks here, and a row that is waited for stays unseen.
+    // Under repeatable read, MariaDB deadlocks here, and a row that the check waited for stays
+    // invisible.
     config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
     config.setPoolName("journal-check");
     this.database = new HikariDataSource(config);
     this.jdbi = JdbiFactory.create(database::getConnection);
     jdbi.getConfig(SqlStatements.class).setQueryTimeout(STATEMENT_SECONDS);
-    // Without this PostgreSQL would log an error for every transaction that is committed.
+    // Without this clause, PostgreSQL would log an error for every committed transaction.
     String quietly =
         url.text().startsWith("jdbc:postgresql:")
             ? " on conflict (" + place.keyColumn() + ") do nothing"
@@ -91,11 +93,10 @@ public final class JournalCheck implements AutoCloseable {
   }
 
   /**
-   * Where the journal is.
-   *
-   * @param table its name, with a schema if need be; letters, digits and {@code _}
-   * @param keyColumn its primary key
-   * @param stateColumn {@code C} or {@code R}
+   * The location of the journal.
+   * @param table the table's name, optionally with a schema; letters, digits and {@code _}
+   * @param keyColumn the primary key column
+   * @param stateColumn the column with {@code C} or {@code R}
    */
   public record Place(
       String url,
@@ -104,7 +105,9 @@ public final class JournalCheck implements AutoCloseable {
       String table,
       String keyColumn,
       String stateColumn) {
-    /** Without the password, also that in the URL. */
+    /**
+     * Omits the password and the URL, which may also contain one.
+     */
     @Override
     public String toString() {
       return "the journal " + table;
@@ -123,17 +126,18 @@ public final class JournalCheck implements AutoCloseable {
     }
   }
 
-  /** What the journal says, from now on for good. */
+  /**
+   * The final outcome according to the journal.
+   */
   public enum Verdict {
     COMMITTED,
     ROLLED_BACK
   }
 
   /**
-   * Settles what the journal says about the key.
-   *
-   * @return empty if it cannot say now: a local transaction holds the row, or somebody removed it
-   * @throws SQLException if the database does not answer or refuses
+   * Determines the final outcome for the key.
+   * @return empty if the outcome cannot be determined now, because a local transaction has locked the row or the row was deleted
+   * @throws SQLException if the database does not respond or rejects the statements
    */
   public Optional<Verdict> settle(String key) throws SQLException {
     try (Handle handle = jdbi.open()) {
@@ -152,14 +156,16 @@ public final class JournalCheck implements AutoCloseable {
     database.close();
   }
 
-  /** True if the tombstone is there now because of this call. */
+  /**
+   * Inserts the tombstone, and returns true if this call created it.
+   */
   private boolean tombstone(Handle handle, String key) {
     try {
       return handle.execute(insert, key) == 1;
     } catch (JdbiException e) {
       if (SqlFailure.isDuplicate(e)) {
-        // The row exists; if something else is wrong with the insert, there will be nothing to
-        // read, which decides nothing.
+        // The row exists. If the insert violated another constraint, the read finds no row, which
+        // decides nothing.
         return false;
       }
       throw e;
@@ -185,15 +191,17 @@ public final class JournalCheck implements AutoCloseable {
     };
   }
 
-  /** A local transaction in flight, a deadlock, a statement that took too long. */
+  /**
+   * Whether the failure is due to a local transaction in flight, a deadlock or a statement timeout.
+   */
   private static boolean isBusy(SQLException e) {
     String state = String.valueOf(e.getSQLState());
     return state.startsWith("40") // serialization failure, deadlock
-        || state.equals("57014") // PostgreSQL, H2: cancelled after its time
+        || state.equals("57014") // PostgreSQL, H2: canceled by the statement timeout
         || state.equals("55P03") // PostgreSQL: lock not available
-        || state.equals("HYT00") // H2: lock time-out
-        || state.equals("70100") // MariaDB: interrupted after its time
-        || e.getErrorCode() == 1205 // MariaDB: lock wait time-out
+        || state.equals("HYT00") // H2: lock timeout
+        || state.equals("70100") // MariaDB: interrupted by the statement timeout
+        || e.getErrorCode() == 1205 // MariaDB: lock wait timeout
         || e instanceof java.sql.SQLTimeoutException;
   }
 }

@@ -4,25 +4,24 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long a connection waits for a host that may be gone without a word. A statement's own
- * time-out does not help there: the database keeps it, or is asked to cancel.
- *
- * @param connectSeconds longest wait for a connection
- * @param silenceSeconds longest wait for a piece of an answer; has to be longer than any statement
- *     may take
+ * The network timeouts for a host that may disappear silently. A statement timeout does not help in that case, because the database either enforces it or must receive the cancellation.
+ * @param connectSeconds the connect timeout
+ * @param silenceSeconds the socket read timeout, which must be longer than any statement may take
  */
 record NetworkLimits(int connectSeconds, int silenceSeconds) {
 
   private static final int CANCEL_SECONDS = 1;
 
-  /** The limits in the words of the driver that the URL names. What the URL itself says wins. */
+  /**
+   * Returns the timeouts as properties of the URL's driver. Values in the URL take precedence.
+   */
   Map<String, String> properties(String url) {
     if (url.startsWith("jdbc:postgresql:")) {
       return Map.of(
           "connectTimeout", Integer.toString(connectSeconds),
           "loginTimeout", Integer.toString(connectSeconds),
           "socketTimeout", Integer.toString(silenceSeconds),
-          // A statement that ran out of time waits for the message that cancels it.
+          // A statement that timed out waits for its cancellation request.
           "cancelSignalTimeout", Integer.toString(CANCEL_SECONDS),
           "tcpKeepAlive", "true");
     }

@@ -1,8 +1,5 @@
 /**
- * Answers for a business database whether a local transaction was committed, by a tombstone in its
- * journal table.
- *
- * <p>Start at {@link io.escrowmq.storage.jdbc.journal.JournalCheck}.
+ * Determines whether a local transaction in a business database was committed, by means of a tombstone in its journal table. <p>Start at {@link io.escrowmq.storage.jdbc.journal.JournalCheck}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.journal;

@@ -7,15 +7,16 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
-/** Rows that travel as arrays, one parameter for each column, in PostgreSQL's protocol. */
+/**
+ * Sends rows as arrays, one parameter per column, in PostgreSQL's protocol.
+ */
 public final class ArrayRows {
 
   private ArrayRows() {}
 
   /**
-   * Executes a statement; the number of rows that it changed.
-   *
-   * @param sql as {@link Bulk#fromArrays}
+   * Executes a statement, and returns the number of changed rows.
+   * @param sql a statement in the form of {@link Bulk#fromArrays}
    */
   public static int execute(
       Handle handle, String sql, List<ColumnType> types, List<@Nullable Object[]> rows) {

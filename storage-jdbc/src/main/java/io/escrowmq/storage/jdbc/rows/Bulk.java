@@ -9,13 +9,10 @@ import java.util.stream.IntStream;
 
 /**
  * A statement for many rows at once, in several forms.
- *
  * @param byRow standard SQL with one parameter per column, executed once per row in a batch
- * @param fromArrays SQL with {@code %s} where the rows come from ({@code unnest(...) as v(a0, a1,
- *     ...)}), for databases that take columns as arrays
- * @param target the table and its columns in parentheses, if the rows can be copied into it: their
- *     types are exactly the columns'
- * @param types of the parameters
+ * @param fromArrays SQL with {@code %s} for the source of the rows ({@code unnest(...) as v(a0, a1, ...)}), for databases that accept columns as arrays
+ * @param target the table and its columns in parentheses, if the rows can be copied into it, which requires that their types match the columns exactly
+ * @param types the types of the parameters
  */
 public record Bulk(
     String byRow, String fromArrays, Optional<String> target, List<ColumnType> types) {
@@ -42,7 +39,7 @@ public record Bulk(
               + MessageRow.DEFINITION);
 
   /**
-   * How {@link #RELEASE} finds holds by the index, whatever the planner guesses; not in MariaDB.
+   * The join with which {@link #RELEASE} finds holds through the index, regardless of the planner's estimates. Not valid in MariaDB.
    */
   public static final String EACH_HOLD =
       "cross join lateral (select * from mq_hold where hold_id = a3 offset 0) h";
@@ -112,7 +109,9 @@ public record Bulk(
           Optional.empty(),
           List.of(ColumnType.TEXT, ColumnType.BYTES));
 
-  /** The same insertion into a part of the table. */
+  /**
+   * Returns the same insert for a partition of the table.
+   */
   public Bulk into(String part) {
     return new Bulk(
         INTO.matcher(byRow).replaceFirst("$1" + part),

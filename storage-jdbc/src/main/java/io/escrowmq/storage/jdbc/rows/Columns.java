@@ -6,7 +6,9 @@ import java.util.List;
 /** Columns and their types. */
 record Columns(List<String> names, List<ColumnType> types) {
 
-  /** Columns as PostgreSQL defines them: {@code position int8, body bytea}. */
+  /**
+   * Parses column definitions in PostgreSQL's syntax: {@code position int8, body bytea}.
+   */
   static Columns of(String definition) {
     Columns columns = new Columns(new ArrayList<>(), new ArrayList<>());
     for (String column : definition.split(", ", -1)) {

@@ -12,16 +12,16 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 
 /**
- * Rows in the binary format of PostgreSQL's {@code COPY ... FROM STDIN} (its documentation, "File
- * Formats, Binary Format"): about half of what the same rows cost the database as arrays, and one
- * piece of memory instead of an array for each column.
+ * Sends rows in the binary format of PostgreSQL's {@code COPY ... FROM STDIN} (see its documentation, "File Formats, Binary Format"). This costs the database about half as much as arrays, and needs one buffer instead of an array per column.
  */
 public final class CopyRows {
 
   private static final byte[] SIGNATURE = {'P', 'G', 'C', 'O', 'P', 'Y', '\n', -1, '\r', '\n', 0};
   private static final int ROW_BYTES = 512;
 
-  /** The largest value of a fixed size, and its length. */
+  /**
+   * The size of the largest fixed-size value, including its length field.
+   */
   private static final int FIXED_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
   private static final int NULL = -1;
@@ -33,12 +33,14 @@ public final class CopyRows {
     this.bytes = ByteBuffer.allocate(rows * ROW_BYTES);
   }
 
-  /** Copies rows by a binary {@code copy} from standard input; the number of rows that arrived. */
+  /**
+   * Sends the rows with a binary {@code copy} from standard input, and returns the number of rows that arrived.
+   */
   public static int execute(Connection connection, String sql, List<@Nullable Object[]> rows)
       throws SQLException {
     CopyRows copy = new CopyRows(rows.size());
     copy.room(SIGNATURE.length).put(SIGNATURE);
-    // No flags, no extension of the header.
+    // No flags and no header extension.
     copy.room(FIXED_BYTES).putInt(0).putInt(0);
     rows.forEach(copy::addRow);
     copy.room(FIXED_BYTES).putShort(END);
@@ -76,7 +78,9 @@ public final class CopyRows {
     room(Integer.BYTES + value.length).putInt(value.length).put(value);
   }
 
-  /** The buffer, with room for so many bytes. */
+  /**
+   * Returns the buffer, grown if necessary to fit the given number of bytes.
+   */
   private ByteBuffer room(int more) {
     if (bytes.remaining() < more) {
       int size = Math.max(2 * bytes.capacity(), bytes.position() + more);

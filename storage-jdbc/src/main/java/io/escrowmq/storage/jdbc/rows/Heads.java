@@ -12,18 +12,16 @@ import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The heads of all queues, as committed. Written by the writer thread, read by everybody: the owner
- * of a store is the only one who changes heads, so its memory is right. About 150 bytes a queue.
- *
- * <p>What was committed together is seen together: who has seen one of the heads that are published
- * in one call finds the others when he looks for them.
+ * The committed heads of all queues. Written by the writer thread and read by any thread. Only the owner of a store changes heads, so its cache is always correct. Takes about 150 bytes per queue. <p>Heads that were committed together become visible together: a reader that has seen one head of a publication also sees the others.
  */
 public final class Heads {
 
   private final Map<QueueId, QueueHead> heads = new ConcurrentHashMap<>();
   private final ConcurrentNavigableMap<Integer, QueueId> names = new ConcurrentSkipListMap<>();
 
-  /** Held for writing while heads are published. Readers hardly ever take it. */
+  /**
+   * Held for writing while heads are published. Readers rarely need to take it.
+   */
   private final StampedLock publication = new StampedLock();
 
   @Nullable
@@ -50,7 +48,9 @@ public final class Heads {
     return Optional.ofNullable(names.get(id));
   }
 
-  /** Queues that have begun, in the order of their numbers. */
+  /**
+   * Returns the queues that have ever had a message, in the order of their ids.
+   */
   public List<QueueId> begun(Optional<QueueId> after, int limit) {
     QueueHead last = after.map(heads::get).orElse(null);
     return names.tailMap(last == null ? 0 : last.id(), false).values().stream()

@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a message is found by: the first 8 bytes of SHA-256 over topic, field and value, separated
- * by zero bytes. Two texts with one hash cost a look at one message too many, never a wrong answer.
+ * The hash by which a message is indexed: the first 8 bytes of SHA-256 over topic, field and value, separated by zero bytes. A collision costs one extra message read, and never causes a wrong result.
  */
 public final class IndexHash {
 
@@ -23,7 +22,9 @@ public final class IndexHash {
     return ByteBuffer.wrap(sha256().digest(text.getBytes(StandardCharsets.UTF_8))).getLong();
   }
 
-  /** The hashes of everything by which a message with these properties is found. */
+  /**
+   * Returns the hashes of all keys and the unique id of a message with these properties.
+   */
   public static Set<Long> all(String topic, Map<String, String> properties) {
     Set<Long> hashes = new LinkedHashSet<>();
     for (String key : properties.getOrDefault(MessageProperties.KEYS, "").split(" ", -1)) {
@@ -42,7 +43,7 @@ public final class IndexHash {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("the Java platform lacks SHA-256", e);
     }
   }
 }

@@ -13,8 +13,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
 /**
- * Message properties as people and databases write JSON: one flat object; values are texts, numbers
- * or truth values, and a null is left out.
+ * Parses message properties from JSON as applications and databases write it: one flat object whose values are strings, numbers or booleans. Null values are omitted.
  */
 public final class JsonProperties {
 
@@ -35,7 +34,9 @@ public final class JsonProperties {
 
   private JsonProperties() {}
 
-  /** The properties in the order of the text; what is wrong with them is an illegal argument. */
+  /**
+   * Returns the properties in their original order. Throws {@link IllegalArgumentException} if they are invalid.
+   */
   public static Map<String, String> read(String json) {
     Map<String, String> properties = new LinkedHashMap<>();
     forEach(

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A message as columns, without what the engine assigns. Owns its bytes. Immutable. */
+/**
+ * A message as columns, without the values that the engine assigns. Owns its bytes. Immutable.
+ */
 public final class MessageRow {
 
   /** The columns in the order of {@link #toColumns()}. */
@@ -25,8 +27,7 @@ public final class MessageRow {
   private final Found found;
 
   /**
-   * Whether the columns alone give the message back. They do not, byte for byte, if the text of its
-   * properties is unusual or its checksum a foreign one.
+   * Whether the message can be rebuilt byte for byte from the columns alone. It cannot if its properties text is unusual or its checksum was computed by the sender in another way.
    */
   private final boolean plain;
 
@@ -49,11 +50,15 @@ public final class MessageRow {
       String properties,
       int bodyCrc) {}
 
-  /** What a message is found by, for people and for the index. */
+  /**
+   * The values by which a message is found, for operators and for the index.
+   */
   private record Found(
       @Nullable String uniqueKey, @Nullable String keys, @Nullable String tags, Set<Long> hashes) {}
 
-  /** The columns of a message, copied out of it. */
+  /**
+   * Copies a message into columns.
+   */
   public static MessageRow of(Message message) {
     Message record = message.stamped(0, 0, 0);
     Map<String, String> properties = MessageProperties.parse(record.propertiesText());
@@ -79,7 +84,9 @@ public final class MessageRow {
     return new MessageRow(fields, record, found, plain);
   }
 
-  /** The values of {@link #COLUMNS}. */
+  /**
+   * Returns the values of {@link #COLUMNS}.
+   */
   @Nullable
   public Object[] toColumns() {
     byte[] body = new byte[record.bodyLength()];
@@ -107,7 +114,9 @@ public final class MessageRow {
     return fields;
   }
 
-  /** The hashes of everything by which the message is found. */
+  /**
+   * Returns the index hashes of the message's keys and unique id.
+   */
   public Set<Long> hashes() {
     return found.hashes;
   }
@@ -120,7 +129,9 @@ public final class MessageRow {
     return record;
   }
 
-  /** The record before and after the body. */
+  /**
+   * Returns the bytes of the record before and after the body.
+   */
   private byte[] around() {
     ByteBuffer bytes = record.bytes();
     int head = Records.bodyAt(fields.systemFlag);
@@ -135,7 +146,9 @@ public final class MessageRow {
     return host.getAddress().getHostAddress() + ":" + host.getPort();
   }
 
-  /** For the columns that only people read: databases do not take every control character. */
+  /**
+   * Sanitizes the columns that exist only for human readers, because databases do not accept every control character.
+   */
   private static @Nullable String readable(@Nullable String text) {
     return text == null ? null : text.replace('\0', ' ');
   }

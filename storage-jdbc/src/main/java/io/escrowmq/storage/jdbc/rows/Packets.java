@@ -4,14 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** For databases that limit the size of one request. */
+/**
+ * Splits rows into packets, for databases that limit the size of one request.
+ */
 public final class Packets {
 
   private static final int VALUE_BYTES = 10;
 
   private Packets() {}
 
-  /** The rows in parts of at most so many bytes; a larger row is a part by itself. */
+  /**
+   * Splits the rows into parts of at most the given size. A larger row forms a part by itself.
+   */
   public static List<List<@Nullable Object[]>> of(List<@Nullable Object[]> rows, int mostBytes) {
     List<List<@Nullable Object[]>> parts = new ArrayList<>();
     int from = 0;
@@ -29,7 +33,9 @@ public final class Packets {
     return parts;
   }
 
-  /** What a row takes in a packet at most. */
+  /**
+   * Returns an upper bound of a row's size in a packet.
+   */
   public static int bytes(@Nullable Object[] row) {
     int bytes = VALUE_BYTES * row.length;
     for (@Nullable Object value : row) {

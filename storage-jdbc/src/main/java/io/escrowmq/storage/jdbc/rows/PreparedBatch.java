@@ -11,13 +11,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch within every limit, with its messages copied into columns.
- *
- * @param mutations as given; their messages must not be touched any more
- * @param rows the message of each append and hold, null elsewhere
+ * A batch that is within all limits, with its messages copied into columns.
+ * @param mutations the original mutations, whose messages must no longer be accessed
+ * @param rows the message of each append and hold; null for other mutations
  * @param durable whether the commit must reach the disk
- * @param bytes message, key and value bytes
- * @param taken rows of an intake that go when this comes
+ * @param bytes the total size of messages, keys and values
+ * @param taken the intake rows that are deleted in the same transaction
  */
 public record PreparedBatch(
     List<Mutation> mutations,
@@ -27,10 +26,9 @@ public record PreparedBatch(
     Optional<TakenRows> taken) {
 
   /**
-   * Checks and copies.
-   *
+   * Validates and copies a batch.
    * @throws StorageException.TooLarge if a size is over its limit
-   * @throws IllegalArgumentException if a mutation contradicts itself or names an impossible table
+   * @throws IllegalArgumentException if a mutation is inconsistent or names an invalid table
    */
   public static PreparedBatch of(WriteBatch batch, Durability fallback) {
     Durability durability = batch.durability().orElse(fallback);
@@ -48,7 +46,9 @@ public record PreparedBatch(
         Optional.empty());
   }
 
-  /** Refuses what this engine cannot do. */
+  /**
+   * Rejects a durability that this engine does not support.
+   */
   public static void requireKnown(Durability durability) {
     if (durability == Durability.REPLICATED) {
       throw new IllegalArgumentException(
@@ -57,12 +57,16 @@ public record PreparedBatch(
     }
   }
 
-  /** The same, in exchange for rows of an intake. */
+  /**
+   * Returns a copy that also deletes the given intake rows.
+   */
   public PreparedBatch taking(TakenRows rowsOfIntake) {
     return new PreparedBatch(mutations, rows, durable, bytes, Optional.of(rowsOfIntake));
   }
 
-  /** The message of the i-th mutation, which is an append or a hold. */
+  /**
+   * Returns the message of the mutation at the index, which must be an append or a hold.
+   */
   public MessageRow row(int index) {
     MessageRow row = rows.get(index);
     if (row == null) {

@@ -6,8 +6,7 @@ import java.util.Map;
 import tools.jackson.core.JsonToken;
 
 /**
- * Message properties as one JSON object with text values, in the order of the message. Control
- * characters are escaped, so that every database takes the text.
+ * Encodes message properties as one JSON object with string values, in the message's order. Control characters are escaped, so that every database accepts the text.
  */
 public final class PropertiesJson {
 
@@ -27,12 +26,16 @@ public final class PropertiesJson {
     return json.append('}').toString();
   }
 
-  /** The properties of a text that {@link #write} can have written; any other is refused. */
+  /**
+   * Parses text in the form that {@link #write} produces, and rejects any other.
+   */
   public static Map<String, String> read(String json) {
     return MessageProperties.parse(toText(json));
   }
 
-  /** The same in the text form of messages, without a map in between. */
+  /**
+   * Converts the JSON to the text form of message properties, without an intermediate map.
+   */
   static String toText(String json) {
     StringBuilder text = new StringBuilder(json.length());
     try {

@@ -1,10 +1,9 @@
 package io.escrowmq.storage.jdbc.rows;
 
 /**
- * A queue as committed.
- *
- * @param id the number that its messages carry
- * @param min first readable offset
- * @param next the offset that the next message gets
+ * The committed state of a queue.
+ * @param id the queue's id in the rows of its messages
+ * @param min the first readable offset
+ * @param next the offset of the next message
  */
 public record QueueHead(int id, long min, long next) {}

@@ -13,17 +13,20 @@ import org.jdbi.v3.core.mapper.RowMapper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts canonical records together again from the rows of a query, each in one piece of memory.
- * Remembers what neighbouring rows have in common: use one per query. Not thread-safe.
+ * Rebuilds canonical records from the rows of a query, each in one contiguous buffer. Caches values that adjacent rows share, so use one instance per query. Not thread-safe.
  */
 public final class Records {
 
-  /** What {@link #read} wants to find, beginning at its first column; the body comes last. */
+  /**
+   * The columns that {@link #read} expects, starting at its first column. The body comes last.
+   */
   public static final String COLUMNS =
       "size_bytes, born_ms, born_host, store_host, flag, system_flag, reconsume_times,"
           + " prepared_offset, properties, body_crc, exact, body";
 
-  /** What {@link #stamped} wants to find, of {@code mq_message m}. */
+  /**
+   * The columns of {@code mq_message m} that {@link #stamped} expects.
+   */
   public static final String STAMPED =
       "m.queue_id, m.queue_offset, m.position, m.store_ms, m." + COLUMNS.replace(", ", ", m.");
 
@@ -38,7 +41,9 @@ public final class Records {
   private @Nullable QueueId lastQueue;
   private byte[] topic = {};
 
-  /** Reads messages of any queue from {@link #STAMPED}, for one query. */
+  /**
+   * Returns a mapper for one query that reads messages of any queue from {@link #STAMPED}.
+   */
   public static RowMapper<Message> stamped(Heads heads) {
     Records records = new Records();
     return (row, _) -> {
@@ -50,10 +55,9 @@ public final class Records {
   }
 
   /**
-   * The message of the row, stamped.
-   *
-   * @param first index of the first of {@link #COLUMNS}
-   * @throws SQLException if the row does not fit together
+   * Returns the row's message with its stamp.
+   * @param first the index of the first of {@link #COLUMNS}
+   * @throws SQLException if the row is inconsistent
    */
   public Message read(ResultSet row, int first, QueueId queue, Stamp stamp) throws SQLException {
     byte[] body = row.getBytes(first + WIDTH - 1);
@@ -87,24 +91,34 @@ public final class Records {
     return Message.wrap(record);
   }
 
-  /** What the engine assigned to a message. */
+  /**
+   * The values that the engine assigned to a message.
+   */
   public record Stamp(long queueOffset, long position, long storeMs) {
 
-    /** For held messages. */
+    /**
+     * The stamp of held messages.
+     */
     public static final Stamp NONE = new Stamp(0, 0, 0);
 
-    /** From three columns, beginning with the first. */
+    /**
+     * Reads a stamp from three columns, starting at the given index.
+     */
     public static Stamp read(ResultSet row, int first) throws SQLException {
       return new Stamp(row.getLong(first), row.getLong(first + 1), row.getLong(first + 2));
     }
   }
 
-  /** True if these fields and the body give the record back byte for byte. */
+  /**
+   * Whether these fields and the body reproduce the record byte for byte.
+   */
   boolean isRebuilt(Message record, MessageRow.Fields fields) {
     return rebuilt(record.queueId(), fields, record.body()).equals(record.bytes());
   }
 
-  /** Where the body begins: after two hosts of 8 or 20 bytes and the fixed fields. */
+  /**
+   * Returns the offset of the body, which follows the fixed fields and two hosts of 8 or 20 bytes.
+   */
   static int bodyAt(int systemFlag) {
     int extra = (systemFlag & MessageFormat.FLAG_STORE_HOST_V6) == 0 ? 0 : V6_EXTRA;
     int bornExtra = (systemFlag & MessageFormat.FLAG_BORN_HOST_V6) == 0 ? 0 : V6_EXTRA;
@@ -148,12 +162,16 @@ public final class Records {
     return record.flip();
   }
 
-  /** The last host met: neighbours mostly share it. */
+  /**
+   * Caches the last host, which adjacent rows usually share.
+   */
   private static final class Host {
     private String text = "";
     private byte[] bytes = {};
 
-    /** Address and port as the record has them. */
+    /**
+     * Returns the address and port in the record's encoding.
+     */
     private byte[] encoded(String host) {
       if (!host.equals(text)) {
         int colon = host.lastIndexOf(':');

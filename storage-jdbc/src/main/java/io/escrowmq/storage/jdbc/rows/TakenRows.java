@@ -5,19 +5,15 @@ import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;
 
 /**
- * Rows of an intake table that go in the same transaction in which their messages come.
- *
- * @param table its name as it stands in statements
- * @param rows committed ones. The writer repeats a batch on a new connection, which may lead to a
- *     replica that gave their ids to others
+ * Rows of an intake table that are deleted in the same transaction that stores their messages.
+ * @param table the qualified name of the table
+ * @param rows committed rows. The writer retries a batch on a new connection, which may lead to a replica that assigned the same ids to other rows
  */
 public record TakenRows(String table, MovedRows rows) {
 
   /**
-   * Removes the rows.
-   *
-   * @throws SQLException that the work is {@code SqlFailure.REFUSED}, if one is gone or locked: the
-   *     writer waits for nobody's lock
+   * Deletes the rows.
+   * @throws SQLException classified as {@code SqlFailure.REFUSED} if a row is missing or locked; the writer never waits for a lock
    */
   public void take(Handle handle) throws SQLException {
     String sql =

@@ -1,6 +1,5 @@
 /**
- * Messages, holds and queue heads as rows: their columns, how many of them travel in one statement,
- * and how a message comes back as it was stored. Start at {@code MessageRow}.
+ * Messages, holds and queue heads as rows: their columns, the bulk statements that send them, and the exact reconstruction of a stored message. Start at {@code MessageRow}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.rows;

@@ -15,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the retention: whole buckets first, then single messages, then what is left of them. Looks
- * at buckets on the caller's thread, so that the writer only has to drop them. Thread-safe.
+ * Runs retention: first drops whole buckets, then deletes individual messages, then their remaining data. Buckets are examined on the caller's thread, so that the writer only has to drop them. Thread-safe.
  */
 public final class Caretaker {
 
@@ -53,7 +52,7 @@ public final class Caretaker {
     this.retention = retention;
     this.condition = condition;
     this.clock = clock;
-    // Decisions that were forgotten before a restart may still be in the database.
+    // Decisions that expired before a restart may still be in the database.
     Retention.Old _ = retention.old(clock);
   }
 
@@ -65,7 +64,9 @@ public final class Caretaker {
     return queueReaders;
   }
 
-  /** Forgets what may be forgotten now; another caller's turn is waited for. */
+  /**
+   * Deletes everything that has expired. Waits for a concurrent run to finish.
+   */
   public synchronized void retain() {
     clock.look();
     Retention.Old old = retention.old(clock);
@@ -81,7 +82,9 @@ public final class Caretaker {
     queueReaders.forgotten(retention.takeForgotten());
   }
 
-  /** Drops the oldest bucket if it may go; true if the next one is worth a look. */
+  /**
+   * Drops the oldest bucket if it has expired. Returns true if the next bucket should be examined.
+   */
   private boolean dropOldest(Retention.Old old) {
     Counters counters = condition.counters();
     Optional<Bucket> oldest = buckets.oldestSealed(counters.lastPosition);
@@ -127,7 +130,9 @@ public final class Caretaker {
     return known;
   }
 
-  /** Says once for each bucket what is in its way. */
+  /**
+   * Logs once per bucket why it cannot be dropped.
+   */
   private void complain(Bucket bucket, SQLException reason) {
     if (bucket.equals(complainedOf)) {
       return;

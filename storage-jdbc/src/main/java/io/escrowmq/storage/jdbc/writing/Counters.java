@@ -1,8 +1,7 @@
 package io.escrowmq.storage.jdbc.writing;
 
 /**
- * The numbers of the newest row of {@code mq_group}. A copy is changed by a group and replaces the
- * old one when the group is committed. Not thread-safe.
+ * The counters in the newest row of {@code mq_group}. A group modifies a copy, which replaces the original when the group is committed. Not thread-safe.
  */
 public final class Counters {
 

@@ -4,7 +4,9 @@ import io.escrowmq.spi.storage.HoldStatus;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/** How decided hold ids are stored, and which count as forgotten. Thread-safe. */
+/**
+ * Defines how decided holds are stored, and which decisions count as expired. Thread-safe.
+ */
 public final class Decisions {
 
   public static final int RELEASED = 1;
@@ -12,17 +14,23 @@ public final class Decisions {
 
   private volatile long forgottenBeforeMs;
 
-  /** Those made before the time are forgotten from now on. */
+  /**
+   * Treats decisions made before the given time as expired from now on.
+   */
   void forgetBefore(long timeMs) {
     forgottenBeforeMs = timeMs;
   }
 
-  /** Time of the oldest decision that is remembered, if there is one. */
+  /**
+   * Returns the earliest decision time that is still retained.
+   */
   public long sinceMs() {
     return forgottenBeforeMs;
   }
 
-  /** The decision, or that there is none any more. */
+  /**
+   * Returns the decision, or {@code UNKNOWN} if it has expired.
+   */
   public HoldStatus remembered(HoldStatus decision) {
     return decision.decidedAtMs() < forgottenBeforeMs ? HoldStatus.UNKNOWN : decision;
   }

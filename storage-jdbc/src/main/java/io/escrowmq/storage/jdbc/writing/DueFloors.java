@@ -5,9 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Where the look for due holds of a kind may begin: before that time there are none. Without it the
- * database would walk over the index entries of all holds that were decided since it could last
- * clear them away. Thread-safe.
+ * Tracks, for each kind of hold, a lower bound of the wake-up times, at which a scan for due holds can start. Without it, the database would scan the index entries of all holds that were decided since it last removed dead entries. Thread-safe.
  */
 public final class DueFloors {
 
@@ -19,12 +17,16 @@ public final class DueFloors {
     }
   }
 
-  /** A committed hold wakes up at this time. To be told before the hold's receipt is given. */
+  /**
+   * Records the wake-up time of a committed hold. Must be called before the hold's receipt is completed.
+   */
   public void lower(HoldKind kind, long wakeAtMs) {
     of(kind).lower(wakeAtMs);
   }
 
-  /** Whatever was known may be wrong. */
+  /**
+   * Discards all bounds, because they may be wrong.
+   */
   public void reset() {
     floors.values().forEach(floor -> floor.lower(Long.MIN_VALUE));
   }
@@ -37,7 +39,9 @@ public final class DueFloors {
     return floor;
   }
 
-  /** The floor of one kind. */
+  /**
+   * The lower bound of one kind.
+   */
   public static final class Floor {
     private long knownMs = Long.MIN_VALUE;
     private long lowestSinceMs;
@@ -52,7 +56,9 @@ public final class DueFloors {
       return new Look(knownMs, raises);
     }
 
-    /** Ends a look that found nothing before a time; {@link Long#MIN_VALUE} if it failed. */
+    /**
+     * Ends a scan that found no hold before the given time, which is {@link Long#MIN_VALUE} if the scan failed.
+     */
     public synchronized void end(Look look, long firstMs) {
       if (look.raises) {
         looking = false;
@@ -66,6 +72,8 @@ public final class DueFloors {
     }
   }
 
-  /** Where a look into the database may begin, and if its result counts: of several, one does. */
+  /**
+   * The start time of a scan, and whether its result may raise the bound. Only one of several concurrent scans may.
+   */
   public record Look(long fromMs, boolean raises) {}
 }

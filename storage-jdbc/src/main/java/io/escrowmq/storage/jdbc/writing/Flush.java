@@ -26,9 +26,13 @@ import java.util.Set;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what a group changed, as one set-based statement per table. */
+/**
+ * Writes the changes of a group, with one set-based statement per table.
+ */
 record Flush(Handle handle, Dialect dialect, Buckets buckets) {
-  /** Writes everything but the row of counters. */
+  /**
+   * Writes everything except the row of counters.
+   */
   void write(Overlay overlay) throws SQLException {
     writeHeads(overlay);
     writeMessages(overlay);
@@ -37,7 +41,9 @@ record Flush(Handle handle, Dialect dialect, Buckets buckets) {
     trim(overlay);
   }
 
-  /** New queues and new minimums only: the next offset follows from the messages. */
+  /**
+   * Writes only new queues and new minimum offsets, because the next offset is derived from the messages.
+   */
   private void writeHeads(Overlay overlay) throws SQLException {
     List<@Nullable Object[]> fresh = new ArrayList<>();
     List<@Nullable Object[]> changed = new ArrayList<>();
@@ -72,7 +78,8 @@ record Flush(Handle handle, Dialect dialect, Buckets buckets) {
       }
       hashes(visible).forEach(hash -> keys.add(values(hash, visible.position())));
     }
-    // A group is in one bucket; the database need not find it for each row.
+    // A group lies in one bucket, so inserting there directly saves the database from routing each
+    // row.
     Optional<Bucket> bucket = buckets.of(overlay.visible.getFirst().position());
     if (bucket.isPresent() && bucket.get().contains(overlay.visible.getLast().position())) {
       execute(Bulk.INSERT_MESSAGE.into(bucket.get().messages()), messages);
@@ -179,7 +186,9 @@ record Flush(Handle handle, Dialect dialect, Buckets buckets) {
     dialectExecute(Bulk.PUT_ROW, put);
   }
 
-  /** Deletes what lies below a raised minimum. The index rows go with the next retention. */
+  /**
+   * Deletes the messages below a raised minimum offset. Their index rows are deleted by the next retention run.
+   */
   private void trim(Overlay overlay) {
     for (Head head : overlay.heads.values()) {
       if (head.isTrimmed()) {
@@ -204,7 +213,9 @@ record Flush(Handle handle, Dialect dialect, Buckets buckets) {
     counters.visibleBytes -= sums[1];
   }
 
-  /** Executes a statement that must change exactly the rows it was given. */
+  /**
+   * Executes a statement that must change exactly as many rows as it was given.
+   */
   private void execute(Bulk bulk, List<@Nullable Object[]> rows) throws SQLException {
     int changed = dialectExecute(bulk, rows);
     if (changed != rows.size()) {

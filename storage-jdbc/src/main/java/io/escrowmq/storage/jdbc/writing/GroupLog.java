@@ -8,25 +8,24 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * The table {@code mq_group}: one row for each committed group, with what was given out last. The
- * newest row counts. A group's row is written in its own transaction, and two writers cannot both
- * write the row of one number: whoever does not know the newest row writes nothing.
- *
- * <p>Rows are added and later deleted, never updated: a row that every commit updates slows down
- * without end while somebody's old snapshot forbids the database to clear away its old versions.
- *
- * @param guarded whether each row looks for later ones. A former owner that kept its connection
- *     needs that: after a long pause, the row of its next number has been deleted again
+ * The table {@code mq_group}, which has one row for each committed group with the last assigned counters. The newest row is authoritative. A group's row is written in the group's transaction, and two writers cannot both write the row with the same number, so a writer that does not know the newest row cannot commit. <p>Rows are inserted and later deleted, but never updated: a row that every commit updates gets slower without bound while an old snapshot prevents the database from removing its old versions.
+ * @param guarded whether each insert checks for later rows. This fences a former owner that kept its connection: after a long pause, the row with its next number has already been deleted again
  */
 record GroupLog(Handle handle, boolean guarded) {
 
-  /** The epoch of the first row, and of one by which an owner says that it leaves. */
+  /**
+   * The epoch of the first row, and of the row with which an owner releases the store.
+   */
   static final long NOBODY = 0;
 
-  /** Rows that stay at least. */
+  /**
+   * The minimum number of rows that are kept.
+   */
   private static final int KEPT = 1_000;
 
-  /** The others go in steps of as many: a large one would hold up the group that takes it. */
+  /**
+   * Older rows are deleted in steps of this size, because a large step would delay the group that performs it.
+   */
   private static final int STEP = 32;
 
   private static final String READ =
@@ -45,7 +44,9 @@ record GroupLog(Handle handle, boolean guarded) {
           + COUNTERS
           + " from (select max(group_no) + 1 as next_no from mq_group) g where next_no = :groupNo";
 
-  /** Between two bounds, so that what was deleted before is not looked at again. */
+  /**
+   * Uses two bounds, so that previously deleted rows are not scanned again.
+   */
   private static final String TRIM = "delete from mq_group where group_no > ? and group_no <= ?";
 
   /** The newest row, and the epoch of the session that wrote it. */
@@ -55,7 +56,9 @@ record GroupLog(Handle handle, boolean guarded) {
       return counters.lastGroup;
     }
 
-    /** Higher than all before it: no epoch is higher than the number of its first group. */
+    /**
+     * Returns an epoch that is higher than all previous ones. No epoch is higher than the number of its first group.
+     */
     long nextEpoch() {
       return (epoch == NOBODY ? number() : epoch) + 1;
     }
@@ -82,7 +85,9 @@ record GroupLog(Handle handle, boolean guarded) {
     return new Newest(row.getLong("epoch"), counters);
   }
 
-  /** Adds the row of the last group; {@link StoreTakenOver} if another session has written it. */
+  /**
+   * Inserts the row of the last group. Throws {@link StoreTakenOver} if another session has already written it.
+   */
   void add(long epoch, Counters counters) throws SQLException {
     if (!insert(epoch, counters)) {
       throw new StoreTakenOver("group " + counters.lastGroup + " is not of epoch " + epoch);

@@ -22,13 +22,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What each batch of a group means: judged and applied in memory, on the group's overlay. */
+/**
+ * Evaluates the batches of a group and applies them in memory, to the group's overlay.
+ */
 record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
     implements Preconditions.Known {
   /**
-   * Preconditions first, all against the store as it was; then the changes, in order.
-   *
-   * @throws StorageException.Fenced if the batch was made for a lease that is over
+   * Checks all preconditions against the state before the batch, and then applies the changes in order.
+   * @throws StorageException.Fenced if the batch belongs to a lease that has ended
    */
   WriteReceipt apply(PreparedBatch batch) {
     List<Mutation> mutations = batch.mutations();
@@ -44,7 +45,9 @@ record GroupWork(Overlay overlay, long clockMs, Decisions decisions)
     return new WriteReceipt(true, overlay.counters.storeMs, outcomes);
   }
 
-  /** The store's time: the clock, except that it never goes back. */
+  /**
+   * Returns the store's time, which follows the clock but never goes backwards.
+   */
   private long nowMs() {
     return Math.max(overlay.counters.storeMs, clockMs);
   }

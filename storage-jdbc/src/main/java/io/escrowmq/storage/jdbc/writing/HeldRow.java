@@ -12,13 +12,14 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hold as a group sees it, with its properties as JSON for the index. The message is null if it
- * lies in the database.
+ * A hold as a group sees it, with its properties as JSON for the index. The message is null if it is already in the database.
  */
 public record HeldRow(
     HoldEntry entry, int sizeBytes, String properties, @Nullable MessageRow message) {
 
-  /** Reads a row of {@code mq_hold}, its message aside. */
+  /**
+   * Reads a row of {@code mq_hold} without its message.
+   */
   public static HoldEntry entry(ResultSet row, Heads heads) throws SQLException {
     int id = row.getInt("queue_id");
     QueueId queue =

@@ -5,20 +5,30 @@ import io.escrowmq.storage.jdbc.rows.PreparedBatch;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 
-/** What the writer thread is asked to do. */
+/**
+ * A task for the writer thread.
+ */
 public sealed interface Job {
 
-  /** Memory that waits with it, bytes. */
+  /**
+   * Returns the memory that the job occupies while it waits, in bytes.
+   */
   long bytes();
 
-  /** Tells the caller that it will not happen, or that nobody knows whether it did. */
+  /**
+   * Notifies the caller that the job failed or that its outcome is unknown.
+   */
   void fail(RuntimeException reason);
 
-  /** A batch, together with others in one transaction; it came at this monotonic time. */
+  /**
+   * A batch, which shares a transaction with other batches. It was accepted at the given monotonic time.
+   */
   record Write(PreparedBatch batch, CompletableFuture<WriteReceipt> receipt, long acceptedNs)
       implements Job {
 
-    /** True if its caller does not wait any more. */
+    /**
+     * Whether the receipt is already complete, so that the caller no longer waits.
+     */
     public boolean isAnswered() {
       return receipt.isDone();
     }
@@ -34,7 +44,9 @@ public sealed interface Job {
     }
   }
 
-  /** Care of the store, in a transaction of its own. */
+  /**
+   * A maintenance task, which runs in a separate transaction.
+   */
   record Chore(Work work, CompletableFuture<Boolean> done) implements Job {
     @Override
     public long bytes() {
@@ -47,10 +59,14 @@ public sealed interface Job {
     }
   }
 
-  /** Something that needs the writer's connection. */
+  /**
+   * Work that needs the writer's connection.
+   */
   @FunctionalInterface
   interface Work {
-    /** Runs inside a transaction that the writer commits; true if there is more to do. */
+    /**
+     * Runs inside a transaction that the writer commits. Returns true if more work remains.
+     */
     boolean run(WriterSession session) throws SQLException;
   }
 }

@@ -15,7 +15,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/** Jobs that wait for the writer, bounded by their memory. Thread-safe; adding never blocks. */
+/**
+ * The queue of jobs for the writer, bounded by their memory. Thread-safe; adding never blocks.
+ */
 public final class JobQueue {
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(20);
@@ -33,8 +35,7 @@ public final class JobQueue {
 
   /**
    * Adds a job.
-   *
-   * @throws StorageException.Overloaded if too much waits already
+   * @throws StorageException.Overloaded if the queue is full
    * @throws StorageException.Closed if the store was closed
    */
   public void add(Job job) {
@@ -55,7 +56,9 @@ public final class JobQueue {
     }
   }
 
-  /** Waits until the writer has done it, or throws why it failed; true if there is more to do. */
+  /**
+   * Runs the work on the writer thread and waits for it, rethrowing any failure. Returns true if more work remains.
+   */
   public boolean run(Job.Work work) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     add(new Job.Chore(work, done));
@@ -67,9 +70,8 @@ public final class JobQueue {
   }
 
   /**
-   * The next group: a chore alone, or as many batches as share a commit. Waits for the first.
-   *
-   * @return empty if nothing came in time, or if the queue is closed and drained
+   * Takes the next group: a single maintenance job, or as many batches as can share a commit. Waits for the first job.
+   * @return empty if no job arrived in time, or if the queue is closed and drained
    */
   public List<Job> take(long waitMs) {
     lock.lock();
@@ -87,7 +89,9 @@ public final class JobQueue {
     }
   }
 
-  /** Removes the batches that were accepted before a time: the writer will not see them. */
+  /**
+   * Removes the batches that were accepted before the given time, so that the writer never sees them.
+   */
   public List<Job.Write> takeBack(long acceptedBeforeNs) {
     lock.lock();
     try {
@@ -108,7 +112,9 @@ public final class JobQueue {
     }
   }
 
-  /** Accepts nothing any more. True for the first caller only. */
+  /**
+   * Stops accepting jobs. Returns true for the first caller only.
+   */
   public boolean close() {
     return locked(() -> {
       boolean first = !closed;
@@ -122,12 +128,16 @@ public final class JobQueue {
     return locked(() -> closed);
   }
 
-  /** True if no job waits and none will come. */
+  /**
+   * Whether the queue is closed and empty.
+   */
   public boolean isDrained() {
     return locked(() -> closed && pending.isEmpty());
   }
 
-  /** Message, key and value bytes that wait. */
+  /**
+   * Returns the total message, key and value bytes in the queue.
+   */
   public long pendingBytes() {
     return locked(() -> pendingBytes);
   }

@@ -24,7 +24,9 @@ import java.util.UUID;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.mapper.RowMapper;
 
-/** Reads what the batches of a group will ask about: holds, decisions, required rows, leases. */
+/**
+ * Reads the data that the batches of a group need: holds, decisions, required rows and leases.
+ */
 record LookUps(Handle handle, Dialect dialect, Heads heads) {
 
   private static final String HOLDS =

@@ -15,8 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as one group sees it: what was read from the database, and what the group's batches did
- * to it so far. {@link GroupWork} changes it, {@link Flush} writes the difference. Not thread-safe.
+ * The store as one group sees it: the data that was read from the database, plus the changes of the group's batches so far. {@link GroupWork} modifies the overlay, and {@link Flush} writes the difference. Not thread-safe.
  */
 final class Overlay {
 
@@ -34,7 +33,9 @@ final class Overlay {
 
   record RowKey(String table, Bytes key) {}
 
-  /** A message that became visible: with its columns, or still in the hold's row. */
+  /**
+   * A message that became visible, either with its columns or still in the row of its hold.
+   */
   record Visible(
       Head head,
       long offset,
@@ -44,7 +45,9 @@ final class Overlay {
       @Nullable HoldId hold,
       String properties) {}
 
-  /** A queue, as committed and as it will be. */
+  /**
+   * The state of a queue before and after the group.
+   */
   static final class Head {
     final QueueId queue;
     final int id;
@@ -52,7 +55,9 @@ final class Overlay {
     long min;
     long next;
 
-    /** The offset that this group let the queue begin at, else 0: nothing lies below it. */
+    /**
+     * The offset at which this group started the queue, otherwise 0. No message lies below it.
+     */
     private long first;
 
     private Head(QueueId queue, int id, @Nullable QueueHead before) {
@@ -82,7 +87,9 @@ final class Overlay {
     }
   }
 
-  /** What is known of a hold id, as read and as it will be. */
+  /**
+   * The state of a hold id before and after the group.
+   */
   static final class IdState {
     final @Nullable HeldRow heldBefore;
     final HoldStatus decisionBefore;
@@ -97,7 +104,9 @@ final class Overlay {
     }
   }
 
-  /** A table row as it will be; version 0 means absent. */
+  /**
+   * The state of a table row after the group. Version 0 means absent.
+   */
   static final class RowState {
     long version;
     @Nullable Bytes value;
@@ -109,7 +118,9 @@ final class Overlay {
     }
   }
 
-  /** The queue's head; a queue that nobody used yet gets a number. */
+  /**
+   * Returns the queue's head. A queue that was never used gets a new id.
+   */
   Head head(QueueId queue) {
     Head head = heads.get(queue);
     if (head == null) {
@@ -120,19 +131,25 @@ final class Overlay {
     return head;
   }
 
-  /** The queues of this group as it leaves them. */
+  /**
+   * Returns the heads of this group's queues after the group.
+   */
   Map<QueueId, QueueHead> headsAfter() {
     Map<QueueId, QueueHead> after = new HashMap<>();
     heads.forEach((queue, head) -> after.put(queue, head.after()));
     return after;
   }
 
-  /** The queue's head if it ever had a message or a hold. */
+  /**
+   * Returns the queue's head if the queue ever had a message or a hold.
+   */
   @Nullable Head existingHead(QueueId queue) {
     return heads.containsKey(queue) || committed.find(queue) != null ? head(queue) : null;
   }
 
-  /** A hold id, which the group read before its first batch. */
+  /**
+   * Returns the state of a hold id, which the group must have read before its first batch.
+   */
   IdState id(HoldId id) {
     IdState state = ids.get(id);
     if (state == null) {
@@ -141,7 +158,9 @@ final class Overlay {
     return state;
   }
 
-  /** A table row; one that nobody read is only ever overwritten. */
+  /**
+   * Returns the state of a table row. A row that was not read can only be overwritten.
+   */
   RowState row(RowKey key) {
     return rows.computeIfAbsent(key, ignored -> new RowState(0, null));
   }

@@ -12,10 +12,14 @@ import java.util.List;
 import java.util.Map;
 import org.jdbi.v3.core.Handle;
 
-/** The heads of all queues as the database has them, for a server that takes the store over. */
+/**
+ * Loads the heads of all queues from the database, for a server that takes over the store.
+ */
 public final class QueueEnds {
 
-  /** Not {@code max(queue_offset)}: MariaDB looks at every message for that. */
+  /**
+   * Avoids {@code max(queue_offset)}, for which MariaDB scans every message.
+   */
   private static final String ALL =
       "select q.queue_id, q.topic, q.queue_no, q.min_offset, coalesce((select"
           + " m.queue_offset + 1 from mq_message m where m.queue_id = q.queue_id order by"
@@ -33,7 +37,9 @@ public final class QueueEnds {
     this.handle = handle;
   }
 
-  /** Reads what a snapshot has of buckets and queues, for whoever reads on from there. */
+  /**
+   * Loads the buckets and queues of a snapshot into its cache.
+   */
   public static void publish(Handle handle, Dialect dialect, OwnerCache snapshot) {
     List<Bucket> buckets =
         dialect.partitions() ? new BucketTables(handle).read() : List.<Bucket>of();
@@ -41,7 +47,9 @@ public final class QueueEnds {
     snapshot.heads().publish(read(handle, buckets));
   }
 
-  /** Reads them all; a queue without messages keeps its next offset in its own row. */
+  /**
+   * Reads all heads. A queue without messages has its next offset in its own row.
+   */
   static Map<QueueId, QueueHead> read(Handle handle, List<Bucket> buckets) {
     QueueEnds ends = new QueueEnds(handle);
     if (buckets.isEmpty()) {
@@ -69,7 +77,9 @@ public final class QueueEnds {
             });
   }
 
-  /** The newest bucket that has messages of a queue has its newest: most are found at once. */
+  /**
+   * Searches the buckets from newest to oldest. The newest bucket with messages of a queue has its last message, so most queues are found immediately.
+   */
   private void lookIn(List<Bucket> buckets) {
     List<Integer> wanted = List.copyOf(heads.keySet());
     for (Bucket bucket : buckets.reversed()) {
@@ -81,7 +91,7 @@ public final class QueueEnds {
   }
 
   private List<Integer> lookIn(Bucket bucket, List<Integer> wanted) {
-    // One step in an index for each queue.
+    // One index lookup per queue.
     String select =
         ("select q.queue_id, (select max(m.queue_offset) + 1 from %s m where m.queue_id ="
                 + " q.queue_id) from unnest(?) as q(queue_id)")

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Tells callers and listeners, in the order of the commits, on a thread of its own. */
+/**
+ * Completes receipts and notifies listeners in commit order, on a dedicated thread.
+ */
 public final class Receipts implements AutoCloseable {
 
   private final AppendListeners listeners = new AppendListeners();
@@ -20,7 +22,9 @@ public final class Receipts implements AutoCloseable {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("jdbc-storage-receipts").factory());
 
-  /** A group was committed. */
+  /**
+   * Completes the receipts of a committed group.
+   */
   public void give(Prepared prepared) {
     Map<QueueId, Long> grown = new LinkedHashMap<>();
     prepared
@@ -39,12 +43,16 @@ public final class Receipts implements AutoCloseable {
     });
   }
 
-  /** Queues turned out to be longer than was known. */
+  /**
+   * Notifies listeners of queues that turned out to be longer than was known.
+   */
   public void tell(Map<QueueId, Long> grown) {
     thread.execute(() -> listeners.announce(grown));
   }
 
-  /** A group did not happen, or nobody knows. */
+  /**
+   * Fails the jobs of a group that was not written or whose outcome is unknown.
+   */
   public void refuse(List<Job.Write> group, RuntimeException reason) {
     thread.execute(() -> group.forEach(job -> job.fail(reason)));
   }
@@ -53,7 +61,9 @@ public final class Receipts implements AutoCloseable {
     return listeners.add(listener);
   }
 
-  /** Tells what is still to be told. */
+  /**
+   * Delivers all pending notifications and stops the thread.
+   */
   @Override
   public void close() {
     thread.close();

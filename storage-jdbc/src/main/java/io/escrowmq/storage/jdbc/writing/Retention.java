@@ -29,9 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets the oldest messages in the order in which they became visible, by dropping their bucket
- * or a page per transaction, then index rows of messages that are gone and decisions past their
- * time. Runs on the writer thread, between groups.
+ * Deletes the oldest messages in the order in which they became visible, either by dropping their bucket or one page per transaction. Then deletes the index rows of deleted messages, and expired decisions. Runs on the writer thread, between groups.
  */
 public final class Retention {
 
@@ -44,17 +42,21 @@ public final class Retention {
   private final Duration decisionRetention;
   private final Heads heads;
 
-  // How far it came. Looks begin there, so that they do not walk over what was deleted and, while
-  // somebody's old snapshot is open, cannot be cleared away.
+  // The progress so far. Scans start here, so that they skip deleted rows, which the database
+  // cannot remove while an old snapshot is open.
   private long messagesGone = -1;
   private long keysGone = -1;
   private long decisionsGoneMs = Long.MIN_VALUE;
   private Map<QueueId, QueueBounds> forgotten = new HashMap<>();
 
-  /** Store times before which something is old; overdue messages do not wait for their bucket. */
+  /**
+   * The store times before which data has expired. Overdue messages are deleted without waiting for their bucket.
+   */
   public record Old(long messagesMs, long overdueMs, long decisionsMs) {}
 
-  /** A decision is forgotten after its retention. */
+  /**
+   * Creates a deleter that removes decisions after the given retention.
+   */
   public Retention(OwnerCache cache, Duration decisionRetention) {
     this.policy = cache.buckets().limits().policy();
     this.buckets = cache.buckets();
@@ -63,7 +65,9 @@ public final class Retention {
     this.heads = cache.heads();
   }
 
-  /** What is old now. Decisions are forgotten with that. */
+  /**
+   * Returns the current cutoff times, and marks older decisions as expired.
+   */
   Old old(RetentionClock clock) {
     Old old =
         new Old(
@@ -74,26 +78,38 @@ public final class Retention {
     return old;
   }
 
-  /** The messages that went since the last call. Not while a step is under way. */
+  /**
+   * Returns the offset ranges that were deleted since the last call. Must not be called while a step is running.
+   */
   Map<QueueId, QueueBounds> takeForgotten() {
     Map<QueueId, QueueBounds> taken = forgotten;
     forgotten = new HashMap<>();
     return taken;
   }
 
-  /** What became of a bucket that was to be dropped. */
+  /**
+   * The result of an attempt to drop a bucket.
+   */
   public sealed interface Drop {
-    /** It is gone. */
+    /**
+     * The bucket was dropped.
+     */
     record Done() implements Drop {}
 
-    /** What was counted does not hold any more. */
+    /**
+     * The bucket's summary is out of date.
+     */
     record Stale() implements Drop {}
 
-    /** The database did not let it go: somebody uses it, or something depends on it. */
+    /**
+     * The database refused to drop the bucket, because a session uses it or an object depends on it.
+     */
     record Refused(SQLException reason) implements Drop {}
   }
 
-  /** Drops the oldest bucket with all that is in it. */
+  /**
+   * Drops the oldest bucket with all its contents.
+   */
   public Drop drop(WriterSession session, BucketSummary summary) throws SQLException {
     Bucket bucket = summary.bucket();
     List<Bucket> all = buckets.all();
@@ -126,7 +142,9 @@ public final class Retention {
     return new Drop.Done();
   }
 
-  /** A page of messages; true if there may be more. */
+  /**
+   * Deletes one page of messages. Returns true if there may be more.
+   */
   public boolean messages(WriterSession session, Old old) throws SQLException {
     Counters counters = session.counters().copy();
     Map<Integer, Long> minimums = new HashMap<>();
@@ -147,10 +165,12 @@ public final class Retention {
     return true;
   }
 
-  /** What refers to nothing any more; always the last step. */
+  /**
+   * Deletes orphaned index rows and expired decisions. This is always the last step.
+   */
   public boolean leftovers(WriterSession session, Old old) throws SQLException {
     Handle handle = session.handle();
-    // The position of the oldest message; the one after the newest if there is none.
+    // The position of the oldest message or, if there is none, the position after the newest.
     long oldest =
         handle
             .select(
@@ -175,7 +195,7 @@ public final class Retention {
 
   private long oldest(
       WriterSession session, Old old, Counters counters, Map<Integer, Long> minimums) {
-    // Messages of a bucket that goes whole are left to that, unless they are long overdue.
+    // Messages in a bucket that will be dropped as a whole are left alone, unless they are overdue.
     boolean whole =
         buckets.changeable() && buckets.oldestSealed(session.counters().lastPosition).isPresent();
     long oldMs = whole ? old.overdueMs() : old.messagesMs();
@@ -219,7 +239,9 @@ public final class Retention {
     return raised;
   }
 
-  /** After the commit. */
+  /**
+   * Publishes the raised heads after the commit.
+   */
   private void publish(Map<QueueId, QueueHead> raised) {
     raised.forEach((queue, after) -> {
       QueueHead before = Objects.requireNonNull(heads.find(queue));

@@ -19,15 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which bucket takes the next messages. The one after it is made in good time; a group begins it by
- * going on at its first position, so that no group is in two buckets and an old bucket stays as it
- * is. If the next one cannot be made, the old one just goes on. Used by the writer thread only.
+ * Determines the bucket that receives the next messages. The following bucket is created ahead of time. A group switches to it by continuing at its first position, so that no group spans two buckets and an old bucket never changes. If the next bucket cannot be created, the current one stays in use. Used by the writer thread only.
  */
 final class Rotation {
 
   private static final Logger LOG = LoggerFactory.getLogger(Rotation.class);
 
-  /** A bucket with less is not given up for its age: its messages are deleted one by one. */
+  /**
+   * A bucket with fewer messages is not rotated because of its age. Its messages are deleted individually.
+   */
   private static final long LEAST_MESSAGES = 2_000;
 
   private static final long RETRY_NS = 10_000_000_000L;
@@ -50,12 +50,14 @@ final class Rotation {
     this.allowed = allowed;
   }
 
-  /** Finds out what buckets there are, and tells everybody. */
+  /**
+   * Reads the existing buckets and publishes them.
+   */
   static Rotation begin(Handle handle, Dialect dialect, Buckets buckets, long lastPosition) {
     BucketTables tables = new BucketTables(handle);
     boolean allowed = dialect.partitions() && tables.mayChange();
     buckets.publish(dialect.partitions() ? tables.read() : List.of(), allowed);
-    // Whoever had the store meanwhile may have deleted something.
+    // Another owner of the store may have deleted messages in the meantime.
     buckets.deleted();
     Rotation rotation = new Rotation(buckets, handle, allowed);
     Optional<Bucket> active = buckets.of(lastPosition + 1);
@@ -82,7 +84,9 @@ final class Rotation {
         .orElse(-1L);
   }
 
-  /** Lets a group that is about to begin go on in the next bucket if this one has enough. */
+  /**
+   * Switches a group that is about to begin to the next bucket if the current one is full.
+   */
   void turn(Counters counters) {
     Bucket current = active;
     if (current != null
@@ -93,7 +97,9 @@ final class Rotation {
     }
   }
 
-  /** Counts what a committed group brought. */
+  /**
+   * Accounts for the messages of a committed group.
+   */
   void written(Overlay group) {
     for (Visible visible : group.visible) {
       Bucket current = active;
@@ -116,7 +122,9 @@ final class Rotation {
     return id == null || id.heldBefore == null ? 0 : id.heldBefore.sizeBytes();
   }
 
-  /** Makes the next bucket if it is time for that, in a transaction of its own. */
+  /**
+   * Creates the next bucket in a separate transaction, if it is due.
+   */
   void makeRoom(WriterSession session, long nowNs) throws SQLException {
     Bucket current = active;
     if (current == null
@@ -155,7 +163,9 @@ final class Rotation {
     buckets.publish(all, true);
   }
 
-  /** True if the active bucket has its share, or a part of it, of bytes, positions or time. */
+  /**
+   * Whether the active bucket has reached its limit of bytes, positions or time, divided by {@code parts}.
+   */
   private boolean reached(Counters counters, int parts) {
     Bucket current = active;
     if (current == null) {

@@ -12,27 +12,30 @@ import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
 
 /**
- * Whether this server may have the store, for all sessions of its writer. A lease says so, or a
- * lock of the database. Where there is neither, the owner adds a row to the {@link GroupLog} every
- * second and a last one when it leaves, and a store without new rows has lost its owner. If that
- * proves wrong, the log still lets only one of the two write. Used by one thread at a time.
+ * Decides whether this server may own the store, across all sessions of its writer. Ownership comes from a lease or a database lock. If there is neither, the owner adds a row to the {@link GroupLog} every second and a final row when it leaves, and a store without new rows counts as having no owner. If that assumption is wrong, the log still lets only one of the two servers write. Not thread-safe.
  */
 public final class StoreClaim {
 
   private static final long LOOK_MS = 100;
 
-  /** Four seconds: an owner has missed three rows. */
+  /**
+   * Four seconds, in which an owner has missed three heartbeat rows.
+   */
   private static final int SILENT_LOOKS = 40;
 
   private final Connections connections;
 
-  /** The newest group of an owner that was found silent. */
+  /**
+   * The newest group of an owner that stopped sending heartbeats.
+   */
   private long silentGroup = -1;
 
   /** The epoch of this server's last session. */
   private long ownEpoch = GroupLog.NOBODY;
 
-  /** That of a later session, whose commit may have happened although it failed. */
+  /**
+   * The epoch of a later session, whose commit may have succeeded although it reported a failure.
+   */
   private long triedEpoch = GroupLog.NOBODY;
 
   public StoreClaim(Connections connections) {
@@ -44,9 +47,8 @@ public final class StoreClaim {
   }
 
   /**
-   * Before the first transaction of a connection: takes the lock, or watches the last owner.
-   *
-   * @throws StoreTakenOver if another server has the store
+   * Takes the lock, or waits for the last owner's heartbeats to stop. Called before the first transaction of a connection.
+   * @throws StoreTakenOver if another server owns the store
    */
   void begin(Handle handle, GroupLog groups) throws SQLException {
     connections.requireLease(handle);
@@ -59,10 +61,8 @@ public final class StoreClaim {
   }
 
   /**
-   * Within the first transaction: makes sure that the session may go on behind this row. Whoever is
-   * given the store later finds the session's row, or takes its number.
-   *
-   * @throws StoreTakenOver if it may not
+   * Checks, within the first transaction, that the session may continue after this row. Any later owner either sees the session's row or takes its number.
+   * @throws StoreTakenOver if the session may not continue
    */
   void follow(Handle handle, Newest newest) throws SQLException {
     connections.requireLease(handle);
@@ -74,17 +74,22 @@ public final class StoreClaim {
         throw new StoreTakenOver("the store has a new owner");
       }
     } else if (newest.epoch() < ownEpoch || newest.epoch() > triedEpoch) {
-      // Even if the other one is gone: this server remembers topics and users as they were before.
+      // Fails even if the other server is gone, because this server has cached topics and users
+      // from before.
       throw new StoreTakenOver("the newest group is not of this server");
     }
   }
 
-  /** A session is about to commit its first row. */
+  /**
+   * Records that a session is about to commit its first row.
+   */
   void tries(long epoch) {
     triedEpoch = epoch;
   }
 
-  /** It has done so. */
+  /**
+   * Records that the session has committed its first row.
+   */
   void succeeded() {
     ownEpoch = triedEpoch;
   }
@@ -93,7 +98,8 @@ public final class StoreClaim {
     if (locks.own(handle)) {
       return;
     }
-    // Under a lease, whoever still holds the lock has lost the shard: stopped, hung or cut off.
+    // With a lease, any session that still holds the lock has lost the shard: its server has
+    // stopped, hangs or is partitioned.
     if (connections.shard().isPresent()) {
       locks.evict(handle);
       if (locks.own(handle)) {

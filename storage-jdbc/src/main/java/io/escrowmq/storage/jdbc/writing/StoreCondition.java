@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How the store is, as its writer last found it. Thread-safe. */
+/**
+ * The health of the store, as its writer last observed it. Thread-safe.
+ */
 public final class StoreCondition {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreCondition.class);
@@ -37,7 +39,9 @@ public final class StoreCondition {
         .orElse(StorageHealth.UP);
   }
 
-  /** What the database keeps, as it said when the writer last connected. */
+  /**
+   * Returns the database's durability, as it was when the writer last connected.
+   */
   public CommitDurability durability() {
     return durability;
   }
@@ -51,32 +55,39 @@ public final class StoreCondition {
     return seen == null || known.state() == StorageHealth.State.DOWN ? known : seen;
   }
 
-  /** Why the database cannot be used, for whoever is refused. */
+  /**
+   * Returns the reason why the database cannot be used, for rejected callers.
+   */
   public String reason() {
     String reason = health().reason();
-    return reason.isEmpty() ? "the database was away for a moment" : reason;
+    return reason.isEmpty() ? "the database was briefly unavailable" : reason;
   }
 
-  /** True while there is no point in queueing a write. */
+  /**
+   * Whether the database is down, so that queuing a write is pointless.
+   */
   public boolean isDown() {
     return health().state() == StorageHealth.State.DOWN;
   }
 
-  /** The database was asked this long ago and is silent. */
+  /**
+   * Records that the database has not responded for the given time.
+   */
   public void hangs(Duration silence) {
     boolean news = hanging == null;
     hanging =
         new StorageHealth(
             StorageHealth.State.DOWN,
             "the database has not answered for " + silence.toMillis() + " ms",
-            "Check what it is busy with (pg_stat_activity, its disk) and the network to it; the"
-                + " engine goes on by itself when it answers.");
+            "Check what it is busy with (pg_stat_activity, its disk) and the network to it;" + " the engine resumes automatically when it responds.");
     if (news) {
       LOG.warn("{}; writes are refused until it does", health().reason());
     }
   }
 
-  /** The database answered, or its connection was given up. */
+  /**
+   * Records that the database responded, or that its connection was abandoned.
+   */
   public void answers() {
     if (hanging != null) {
       LOG.info("the database does not hang any more");
@@ -84,7 +95,9 @@ public final class StoreCondition {
     }
   }
 
-  /** As of the last commit; the caller must not change it. */
+  /**
+   * Returns the counters as of the last commit. The caller must not modify them.
+   */
   public Counters counters() {
     return counters;
   }
@@ -96,7 +109,9 @@ public final class StoreCondition {
     }
   }
 
-  /** The writer is connected to a database that promises this. */
+  /**
+   * Records that the writer is connected to a database with the given durability.
+   */
   public void up(CommitDurability found) {
     if (!health.writable()) {
       LOG.info("the database is back; writing goes on");

@@ -21,17 +21,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest committed messages in memory, so that consumers that keep up do not touch the
- * database: for each queue a run of offsets without a gap, and besides them the newest held
- * messages, which become visible without their bytes coming by. Filled by the writer thread, read
- * by everybody.
- *
- * <p>Records lie one after the other in slabs, whatever their queue, and the oldest slab is
- * forgotten as a whole: a few large arrays that the garbage collector neither copies nor follows.
+ * Caches the newest committed messages in memory, so that consumers that keep up do not read from the database. It holds a gapless range of offsets for each queue, and also the newest held messages, whose bytes do not pass through the writer again when they become visible. Filled by the writer thread and read by any thread. <p>Records of all queues are stored consecutively in slabs, and the oldest slab is evicted as a whole. The cache therefore consists of a few large arrays that the garbage collector neither copies nor scans.
  */
 public final class TailCache {
 
-  /** Fills a region of the collector's heap, so that it is not moved. */
+  /**
+   * Fills one region of the collector's heap, so that the slab is not moved.
+   */
   private static final int MOST_SLAB_BYTES = (1 << 20) - 64;
 
   private static final int LEAST_SLAB_BYTES = 256;
@@ -46,13 +42,17 @@ public final class TailCache {
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
-  /** A cache of this many bytes; 0 for none. */
+  /**
+   * Creates a cache of the given size in bytes; 0 disables it.
+   */
   public TailCache(long mostBytes) {
     this.mostBytes = mostBytes;
     this.slabBytes = Math.clamp(mostBytes / SLABS, LEAST_SLAB_BYTES, MOST_SLAB_BYTES);
   }
 
-  /** Memory for records, with everything that points into it. */
+  /**
+   * A block of memory for records, with the queues and holds that refer to it.
+   */
   private static final class Slab {
     private final byte[] memory;
     private final Set<QueueId> queues = new HashSet<>();
@@ -64,7 +64,9 @@ public final class TailCache {
     }
   }
 
-  /** Where a record is. */
+  /**
+   * The location of a record.
+   */
   private record Place(Slab slab, int at) {
     private Message message() {
       int size = ByteBuffer.wrap(slab.memory).getInt(at);
@@ -72,7 +74,9 @@ public final class TailCache {
     }
   }
 
-  /** Remembers what a committed group brought. Must come before its heads are published. */
+  /**
+   * Caches the messages of a committed group. Must be called before the group's heads are published.
+   */
   public void keep(Overlay committed) {
     if (mostBytes > 0) {
       committed.visible.forEach(this::keep);
@@ -146,7 +150,9 @@ public final class TailCache {
     }
   }
 
-  /** Forgets everything: the store may have gone on without this server. */
+  /**
+   * Clears the cache, because another server may have advanced the store.
+   */
   public void clear() {
     windows.clear();
     held.clear();
@@ -155,10 +161,9 @@ public final class TailCache {
   }
 
   /**
-   * Consecutive messages beginning at an offset.
-   *
+   * Returns consecutive messages from an offset on.
    * @param before the first offset that is not readable yet
-   * @return empty if the first of them is not in memory
+   * @return empty if the first message is not in memory
    */
   public List<Message> read(QueueId queue, long from, long before, ReadLimits limits) {
     Window window = windows.get(queue);
@@ -167,22 +172,30 @@ public final class TailCache {
     return found;
   }
 
-  /** Reads that were answered from memory. */
+  /**
+   * Returns the number of reads that were served from memory.
+   */
   public long hits() {
     return hits.sum();
   }
 
-  /** Reads that had to go to the database. */
+  /**
+   * Returns the number of reads that had to go to the database.
+   */
   public long misses() {
     return misses.sum();
   }
 
-  /** Memory for records in use. */
+  /**
+   * Returns the memory that is allocated for records.
+   */
   public long bytes() {
     return bytes.get();
   }
 
-  /** Where the newest messages of a queue are, in a ring. Thread-safe. */
+  /**
+   * The locations of a queue's newest messages, in a ring buffer. Thread-safe.
+   */
   private static final class Window {
     private @Nullable Slab[] slabs = new Slab[4];
     private int[] places = new int[4];
@@ -190,7 +203,9 @@ public final class TailCache {
     private int size;
     private long first;
 
-    /** Adds a message; forgets those before it if there is a gap. */
+    /**
+     * Adds a message. If there is a gap, the earlier messages are evicted.
+     */
     private synchronized void add(long offset, Place place) {
       if (offset != first + size) {
         while (size > 0) {
@@ -206,7 +221,9 @@ public final class TailCache {
       size++;
     }
 
-    /** Forgets the messages in a slab, which are its first ones; true if none are left. */
+    /**
+     * Evicts the messages in a slab, which are the window's first ones. Returns true if none remain.
+     */
     private synchronized boolean forget(Slab slab) {
       while (size > 0 && slabs[head] == slab) {
         removeFirst();

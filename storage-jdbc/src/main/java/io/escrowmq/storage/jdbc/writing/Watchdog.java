@@ -10,10 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers writes in time while the database hangs: stopped, out of reach, or busy with somebody
- * else's lock. What still waits for its turn is taken back and certainly did not happen; what the
- * writer has handed to the database is answered as unknown, and the writer finds out for itself.
- * Meanwhile new writes are refused. Ends by itself when the database answers. Thread-safe.
+ * Fails writes at their deadline while the database hangs because it is stopped, unreachable or blocked by another session's lock. Queued writes are removed and certainly did not happen. Writes that the writer has sent to the database fail with an unknown outcome, which the writer then determines for itself. New writes are rejected until the database responds again. Thread-safe.
  */
 public final class Watchdog implements AutoCloseable {
 
@@ -44,7 +41,9 @@ public final class Watchdog implements AutoCloseable {
     this.lookedNs = time.nanos();
   }
 
-  /** What the writer is at. */
+  /**
+   * The jobs that the writer is currently processing.
+   */
   private record Work(List<Job> jobs, long sinceNs) {}
 
   public void start() {
@@ -52,28 +51,35 @@ public final class Watchdog implements AutoCloseable {
     var _ = thread.scheduleWithFixedDelay(this::look, everyNs, everyNs, TimeUnit.NANOSECONDS);
   }
 
-  /** The writer turns to the database with these jobs; none if it only asks whether it is there. */
+  /**
+   * Records that the writer starts to process these jobs; none if it only checks the connection.
+   */
   public synchronized void begins(List<Job> jobs) {
     work = new Work(jobs, time.nanos());
   }
 
-  /** The writer is back. */
+  /**
+   * Records that the writer has finished.
+   */
   public synchronized void ends() {
     work = null;
     condition.answers();
   }
 
-  /** One look; the thread does so many times per deadline. */
+  /**
+   * Runs one check. The thread does this many times per deadline.
+   */
   public synchronized void look() {
     long now = time.nanos();
     boolean slept = now - lookedNs > deadlineNs / 5;
     lookedNs = now;
     if (slept) {
-      // This process stood still, so the database's answer may be here already: the next look
-      // tells.
+      // This process was paused, so the database's response may already have arrived. The next
+      // check decides.
       return;
     }
-    // A turn of its own for the database, so that what is handed to it has a chance.
+    // Reserves a fifth of the deadline for the database, so that a write that is sent to it has a
+    // chance to complete.
     List<Job.Write> waiting = jobs.takeBack(now - deadlineNs / 5 * 4);
     if (!waiting.isEmpty()) {
       receipts.refuse(

@@ -15,9 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that changes the store. Whatever waits when it comes round becomes one
- * transaction; batches that the database refuses are tried again alone, so that they do not take
- * their group with them. While the database is away it answers at once and keeps reconnecting.
+ * The single thread that modifies the store. All jobs that are pending at the start of an iteration form one transaction. If the database rejects a group, its batches are retried individually, so that one bad batch does not fail the others. While the database is unavailable, the writer fails jobs immediately and keeps reconnecting.
  */
 public final class Writer implements Runnable {
 
@@ -35,10 +33,14 @@ public final class Writer implements Runnable {
   private final TimeSource time;
   private @Nullable WriterSession session;
 
-  /** The last reason for a refusal that was logged. */
+  /**
+   * The last logged reason for a rejected batch.
+   */
   private String complaint = "";
 
-  /** The newest group when the writer last looked, and since when it is the newest. */
+  /**
+   * The newest group at the writer's last check, and the time since which it has been the newest.
+   */
   private long newestGroup;
 
   private long newestSinceNs;
@@ -61,15 +63,15 @@ public final class Writer implements Runnable {
   }
 
   /**
-   * What the writer needs of its store: where it reports how it is, who looks whether it hangs, the
-   * clock.
+   * The writer's dependencies: the store's health, the watchdog and the clock.
    */
   public record World(StoreCondition condition, Watchdog watchdog, TimeSource time) {}
 
   @Override
   public void run() {
     while (!jobs.isDrained()) {
-      // Before taking anything: what waits meanwhile can still be taken back.
+      // Reconnects before taking jobs, so that the watchdog can still remove the jobs that wait in
+      // the meantime.
       reconnect();
       List<Job> group = jobs.take(session == null ? RECONNECT_MS : IDLE_MS);
       watchdog.begins(group);
@@ -77,7 +79,7 @@ public final class Writer implements Runnable {
         work(group);
         showLife();
       } catch (RuntimeException e) {
-        LOG.error("the writer met a defect; the group is refused", e);
+        LOG.error("the writer hit an unexpected error; the group is rejected", e);
         lose(e);
         group.forEach(job -> job.fail(e));
       } finally {
@@ -96,7 +98,9 @@ public final class Writer implements Runnable {
     }
   }
 
-  /** A writer that is busy with batches that change nothing has to add rows like an idle one. */
+  /**
+   * Writes a heartbeat row if necessary. A writer that is busy with batches that change nothing must do so like an idle one.
+   */
   private void showLife() {
     WriterSession open = session;
     if (open == null || !open.showsLife()) {
@@ -123,7 +127,9 @@ public final class Writer implements Runnable {
     write(group.stream().map(Job.Write.class::cast).toList(), 1);
   }
 
-  /** With nothing to write, finds out whether the database is there. */
+  /**
+   * Checks that the database is reachable when there is nothing to write.
+   */
   private void ask() {
     WriterSession open = session;
     if (open != null) {
@@ -133,7 +139,7 @@ public final class Writer implements Runnable {
         if (condition.isDown()) {
           lose(e);
         } else {
-          // The database may be there: whoever writes now waits for the next connection.
+          // The database itself may be available, so new writes wait for the next connection.
           LOG.info("the connection to the database has ended: {}", SqlFailure.firstLine(e));
           leave();
         }
@@ -142,7 +148,8 @@ public final class Writer implements Runnable {
   }
 
   private void write(List<Job.Write> all, int attempt) {
-    // Nobody waits for a batch that was answered in time; writing it now would only double it.
+    // The caller of a batch that timed out no longer waits, and writing the batch now would only
+    // create a duplicate.
     List<Job.Write> group = all.stream().filter(job -> !job.isAnswered()).toList();
     WriterSession open = session;
     if (group.isEmpty()) {
@@ -173,7 +180,9 @@ public final class Writer implements Runnable {
     finish(prepared);
   }
 
-  /** A group is in the database: readers may see it, then callers hear of it. */
+  /**
+   * Finishes a committed group: makes it visible to readers, and then completes the callers' receipts.
+   */
   private void finish(Prepared prepared) {
     Overlay committed = prepared.overlay();
     if (prepared.changes()) {
@@ -192,7 +201,9 @@ public final class Writer implements Runnable {
     }
   }
 
-  /** The group was not committed: do it again, do it in parts, or give it back. */
+  /**
+   * Handles a group that was not committed: retries it, splits it, or fails it.
+   */
   private void recover(List<Job.Write> group, SQLException failure, int attempt) {
     SqlFailure kind = SqlFailure.of(failure);
     if (kind != SqlFailure.LOST) {
@@ -242,7 +253,9 @@ public final class Writer implements Runnable {
             : new IllegalArgumentException("the database refused the batch: " + why, failure));
   }
 
-  /** The connection was lost during the commit: the number of the last group tells. */
+  /**
+   * Determines from the number of the last group whether a commit succeeded whose connection was lost.
+   */
   private void findOut(Prepared prepared, WriterSession lost, SQLException failure, int attempt) {
     long group = prepared.overlay().counters.lastGroup;
     lose(failure);
@@ -284,11 +297,13 @@ public final class Writer implements Runnable {
       } else {
         rollBack();
       }
-      chore.fail(SqlFailure.unavailable("care of the store failed", e));
+      chore.fail(SqlFailure.unavailable("maintenance of the store failed", e));
     }
   }
 
-  /** True if there is a session. */
+  /**
+   * Reconnects if necessary. Returns true if there is a session.
+   */
   private boolean reconnect() {
     if (session != null) {
       return true;
@@ -336,7 +351,7 @@ public final class Writer implements Runnable {
     try {
       session.close();
     } catch (JdbiException e) {
-      LOG.debug("closing a connection failed, as it does when it is broken", e);
+      LOG.debug("closing a connection failed, which is normal for a broken connection", e);
     }
   }
 

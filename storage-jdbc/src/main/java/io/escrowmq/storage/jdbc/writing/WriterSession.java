@@ -19,9 +19,7 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * The writer's connection, and the ownership of the store that comes with it. Each session has an
- * epoch of its own; every transaction adds a row to the {@link GroupLog}, which fails if the store
- * went on without this session. Used by the writer thread only.
+ * The writer's connection, and the ownership of the store that comes with it. Each session has its own epoch. Every transaction adds a row to the {@link GroupLog}, which fails if another session has advanced the store. Used by the writer thread only.
  */
 public final class WriterSession {
 
@@ -49,27 +47,34 @@ public final class WriterSession {
     this.counters = counters;
   }
 
-  /** The store as a new session finds it. */
+  /**
+   * The state of the store when the session was opened.
+   */
   private record Found(
       GroupLog.Newest newest,
       Map<QueueId, Long> grown,
       Rotation rotation,
       CommitDurability durability) {}
 
-  /** What a batch was answered. */
+  /**
+   * The result of a batch.
+   */
   public sealed interface Answer {
-    /** It was judged, and applied or rejected. */
+    /**
+     * The batch was evaluated, and either applied or rejected.
+     */
     record Receipt(WriteReceipt receipt) implements Answer {}
 
-    /** It was refused by a precondition that fails loudly. */
+    /**
+     * The batch was rejected by a precondition that throws an exception.
+     */
     record Refusal(RuntimeException reason) implements Answer {}
   }
 
   /**
-   * A group up to its commit.
-   *
-   * @param overlay what it changes
-   * @param answers one per job
+   * A group that is ready to commit.
+   * @param overlay the group's changes
+   * @param answers one result per job
    * @param changes false if there is nothing to commit
    * @param durable whether the commit must reach the disk
    */
@@ -81,7 +86,7 @@ public final class WriterSession {
       boolean durable) {}
 
   /**
-   * Connects, takes the store over unless another server has it, and reads its heads and counters.
+   * Connects, takes ownership of the store unless another server has it, and reads the heads and counters.
    */
   public static WriterSession open(StoreClaim claim, OwnerCache cache) throws SQLException {
     return SerializationFailures.repeated(() -> open(claim, cache.heads(), cache.buckets()));
@@ -104,7 +109,7 @@ public final class WriterSession {
       claim.follow(handle, newest);
       Counters counters = newest.counters().copy();
       counters.lastGroup++;
-      // From here on nobody else can commit a group that this session does not know of.
+      // From here on, no other session can commit a group that this session does not know of.
       groups.add(newest.nextEpoch(), counters);
       Rotation rotation = Rotation.begin(handle, dialect, buckets, counters.lastPosition);
       Map<QueueId, QueueHead> ends = QueueEnds.read(handle, buckets.all());
@@ -124,12 +129,16 @@ public final class WriterSession {
     return new GroupLog(handle, dialect.locks().isEmpty());
   }
 
-  /** The last group before this session, and who wrote it. */
+  /**
+   * Returns the last group before this session, with the epoch of its writer.
+   */
   public GroupLog.Newest previous() {
     return found.newest;
   }
 
-  /** What the database keeps of its commits. */
+  /**
+   * Returns the durability of the database's commits.
+   */
   public CommitDurability durability() {
     return found.durability;
   }
@@ -138,12 +147,16 @@ public final class WriterSession {
     return found.newest.nextEpoch();
   }
 
-  /** The queues that had more messages than was known, with their next offsets. */
+  /**
+   * Returns the queues that had more messages than was known, with their next offsets.
+   */
   public Map<QueueId, Long> grown() {
     return found.grown;
   }
 
-  /** As committed; the caller must not change it. */
+  /**
+   * Returns the committed counters. The caller must not modify them.
+   */
   public Counters counters() {
     return counters;
   }
@@ -156,12 +169,16 @@ public final class WriterSession {
     return dialect;
   }
 
-  /** Makes room for what comes after the next groups, if it is time for that. */
+  /**
+   * Creates the next bucket if it is due.
+   */
   public void makeRoom(long nowNs) throws SQLException {
     found.rotation.makeRoom(this, nowNs);
   }
 
-  /** Does the group's work in a transaction that is still to be committed. */
+  /**
+   * Executes the group in a transaction that is not committed yet.
+   */
   public Prepared prepare(List<Job.Write> group, long clockMs, Decisions decisions)
       throws SQLException {
     Overlay overlay = new Overlay(counters.copy(), heads);
@@ -189,11 +206,11 @@ public final class WriterSession {
     if (changes) {
       Flush flush = new Flush(handle, dialect, buckets);
       if (overlay.heads.values().stream().anyMatch(Overlay.Head::isTrimmed)) {
-        // What is deleted changes the counters.
+        // Deleting messages changes the counters, so they are written last.
         flush.write(overlay);
         write(overlay.counters);
       } else {
-        // Whoever has lost the store finds out before it sends everything.
+        // A writer that has lost the store finds out before it sends all the data.
         write(overlay.counters);
         flush.write(overlay);
       }
@@ -213,14 +230,18 @@ public final class WriterSession {
     }
   }
 
-  /** Commits a chore that changed the counters. */
+  /**
+   * Commits a maintenance job that changed the counters.
+   */
   public void commit(Counters changed) throws SQLException {
     commit();
     dialect.harden(handle, true);
     counters = changed;
   }
 
-  /** "Again" only of what is certainly undone; of the rest, the next session has to find out. */
+  /**
+   * Commits. A failure is retriable only if the transaction was certainly rolled back; otherwise the next session must determine the outcome.
+   */
   private void commit() throws SQLException {
     try {
       handle.getConnection().commit();
@@ -232,18 +253,24 @@ public final class WriterSession {
     }
   }
 
-  /** Writes the counters as the next group, if the store is still this session's. */
+  /**
+   * Writes the counters as the next group, if this session still owns the store.
+   */
   public void write(Counters changed) throws SQLException {
     changed.lastGroup = counters.lastGroup + 1;
     groups.add(epoch(), changed);
   }
 
-  /** True if other servers take the store when this session adds no rows for a while. */
+  /**
+   * Whether this session must write heartbeat rows, because other servers take over the store when it adds no rows for a while.
+   */
   public boolean showsLife() {
     return groups.guarded();
   }
 
-  /** Finds out whether the database answers, and shows other servers that this one does. */
+  /**
+   * Checks that the database responds, and writes a heartbeat row if other servers need one.
+   */
   public void ask() throws SQLException {
     if (showsLife()) {
       mark(epoch());
@@ -257,7 +284,9 @@ public final class WriterSession {
     handle.getConnection().rollback();
   }
 
-  /** Tells the next server, if no lock does, that it need not wait for this one. */
+  /**
+   * Tells the next server that it need not wait for this one, if there is no lock that does so.
+   */
   public void leave() throws SQLException {
     if (showsLife()) {
       mark(GroupLog.NOBODY);
@@ -276,7 +305,9 @@ public final class WriterSession {
         });
   }
 
-  /** Does work that ends its transaction itself, and again after each serialization failure. */
+  /**
+   * Runs work that ends its own transaction, and retries it after each serialization failure.
+   */
   public boolean repeated(Job.Work work) throws SQLException {
     return SerializationFailures.repeated(() -> {
       try {
@@ -290,12 +321,16 @@ public final class WriterSession {
     });
   }
 
-  /** Gives the connection and with it the store back. */
+  /**
+   * Closes the connection, which releases the store.
+   */
   public void close() {
     handle.close();
   }
 
-  /** Publishes the heads; the next offsets of queues that had more messages than was known. */
+  /**
+   * Publishes the heads, and returns the next offsets of the queues that had more messages than was known.
+   */
   private static Map<QueueId, Long> publish(Map<QueueId, QueueHead> found, Heads heads) {
     Map<QueueId, Long> grown = new HashMap<>();
     found.forEach((queue, head) -> {

@@ -1,6 +1,5 @@
 /**
- * One thread that changes the store, from {@code JobQueue} to the commit, and what it keeps in
- * memory for readers. Start at {@code Writer}.
+ * The single thread that modifies the store, from {@code JobQueue} to the commit, and the caches that it maintains for readers. Start at {@code Writer}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.writing;

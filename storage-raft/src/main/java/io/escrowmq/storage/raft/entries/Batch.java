@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Entries on their way into a file: written together, and synced once. */
+/**
+ * Entries that are written to a file together and synced once.
+ */
 final class Batch {
 
   private static final int BUFFER_BYTES = 1024 * 1024;
@@ -14,19 +16,25 @@ final class Batch {
   private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private long position;
 
-  /** Forgets what there was, and begins where the file ends. */
+  /**
+   * Clears the batch and positions it at the end of the file.
+   */
   void begin(EntryFile file) {
     heads.clear();
     buffer.clear();
     position = file.end();
   }
 
-  /** Their heads, in their order. */
+  /**
+   * Returns the entries' record headers, in order.
+   */
   List<RecordHead> heads() {
     return heads;
   }
 
-  /** Position in the file behind them. */
+  /**
+   * Returns the file position after the entries.
+   */
   long end() {
     return position + buffer.position();
   }
@@ -48,7 +56,9 @@ final class Batch {
     heads.add(head);
   }
 
-  /** Makes them durable. */
+  /**
+   * Writes the entries and makes them durable.
+   */
   void sync(EntryFile file) throws IOException {
     write(file);
     file.force();

@@ -1,5 +1,7 @@
 package io.escrowmq.storage.raft.entries;
 
-/** Bytes that nobody changes any more, and whether {@link EntryLog#marked} is to name them. */
-@SuppressWarnings("ArrayRecordComponent") // Nobody compares entries.
+/**
+ * The bytes of an entry, which must not be modified, and whether {@link EntryLog#marked} should list the entry.
+ */
+@SuppressWarnings("ArrayRecordComponent") // Entries are never compared.
 public record Entry(byte[] bytes, boolean marked) {}

@@ -10,8 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One file of the log, and where its entries are. It has its size before it is written, so that a
- * sync has no change of size to write; it grows in steps while it is used for the first time.
+ * One file of the log, and the positions of its entries. Space is preallocated, so that a sync does not have to write a change of file size. The file grows in steps during its first use.
  */
 final class EntryFile implements Closeable {
 
@@ -47,7 +46,9 @@ final class EntryFile implements Closeable {
     return file;
   }
 
-  /** Position after the last record. */
+  /**
+   * Returns the position after the last record.
+   */
   long end() {
     return end;
   }
@@ -56,7 +57,9 @@ final class EntryFile implements Closeable {
     return size;
   }
 
-  /** Index of the last entry; the one before {@link FileHeader#first} if there is none. */
+  /**
+   * Returns the index of the last entry, or the index before {@link FileHeader#first} if the file is empty.
+   */
   long last() {
     return header.first() + count - 1;
   }
@@ -65,7 +68,9 @@ final class EntryFile implements Closeable {
     return marked;
   }
 
-  /** An entry that the file has. */
+  /**
+   * Reads an entry, which must be in this file.
+   */
   byte[] read(long index) throws IOException {
     int at = position(index);
     long after = index == last() ? end : position(index + 1);
@@ -85,12 +90,16 @@ final class EntryFile implements Closeable {
     return ByteBuffer.wrap(body);
   }
 
-  /** Position of an entry that the file has. */
+  /**
+   * Returns the position of an entry, which must be in this file.
+   */
   int position(long index) {
     return positions[(int) (index - header.first())];
   }
 
-  /** Forgets what it had and takes another place in the log; durable on return. */
+  /**
+   * Discards the file's entries and gives it a new place in the log. Durable on return.
+   */
   void begin(long number, FileHeader previous, long first, long kept) throws IOException {
     header = new FileHeader(number, previous.number(), first, kept, header.writes() + 1);
     count = 0;
@@ -100,7 +109,9 @@ final class EntryFile implements Closeable {
     file.force();
   }
 
-  /** Entries of the log before this one are not needed any more; durable on return. */
+  /**
+   * Records that the log's entries before this index are no longer needed. Durable on return.
+   */
   void keep(long index) throws IOException {
     header =
         new FileHeader(
@@ -113,7 +124,9 @@ final class EntryFile implements Closeable {
     write(header.encode(), header.position());
   }
 
-  /** Writes records; they are not there before they are {@link #add added}. */
+  /**
+   * Writes records, which become part of the file only when they are {@link #add added}.
+   */
   void write(ByteBuffer records, long position) throws IOException {
     long after = position + records.remaining();
     file.write(records, position);
@@ -122,7 +135,9 @@ final class EntryFile implements Closeable {
     }
   }
 
-  /** All zeros, so that the device has the room and the file system nothing left to note. */
+  /**
+   * Extends the file with zeros, so that the blocks are allocated and later writes change no file system metadata.
+   */
   private void extend(long from) throws IOException {
     long step = Math.clamp(size, LEAST_STEP, MOST_STEP);
     long to = (from + step) & -LEAST_STEP;
@@ -139,7 +154,9 @@ final class EntryFile implements Closeable {
     file.force();
   }
 
-  /** The next entry is at {@link #end}. */
+  /**
+   * Registers the next entry, which is at {@link #end}.
+   */
   void add(RecordHead head) {
     if (count == positions.length) {
       positions = Arrays.copyOf(positions, 2 * count);

@@ -19,14 +19,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries without a gap, by index, each durable once appended. A failed write is the last one: open
- * the log anew, which tells what it has. One thread changes it; others may read meanwhile.
+ * A log of contiguous entries, addressed by index, each durable once appended. After a failed write the log accepts no further changes and must be reopened to find out its contents. One thread modifies the log; other threads may read concurrently.
  */
 public final class EntryLog implements AutoCloseable {
 
   private static final String SUFFIX = ".entries";
 
-  /** Files kept for later entries. */
+  /**
+   * The maximum number of files kept for reuse.
+   */
   private static final int MOST_SPARE = 2;
 
   private final Disk disk;
@@ -34,7 +35,9 @@ public final class EntryLog implements AutoCloseable {
   private final long fileBytes;
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-  /** Those with entries, oldest first; there is always one. Guarded by the lock. */
+  /**
+   * The files with entries, oldest first. There is always at least one. Guarded by the lock.
+   */
   private final List<EntryFile> files = new ArrayList<>();
 
   private final Deque<EntryFile> spare = new ArrayDeque<>();
@@ -51,7 +54,9 @@ public final class EntryLog implements AutoCloseable {
     this.fileBytes = fileBytes;
   }
 
-  /** Opens the log, or begins it with index 1. Only a single entry may exceed a file's size. */
+  /**
+   * Opens the log, or creates it starting at index 1. A file exceeds the given size only if it holds a single larger entry.
+   */
   public static EntryLog open(Disk disk, Path directory, long fileBytes) throws IOException {
     EntryLog log = new EntryLog(disk, directory, fileBytes);
     boolean open = false;
@@ -102,7 +107,7 @@ public final class EntryLog implements AutoCloseable {
     }
     opening = new FileScan(newest).readNewest();
     last = newest.last();
-    disk.forceDirectory(directory); // the newest may have been begun in vain
+    disk.forceDirectory(directory); // the newest file's directory entry may not be durable yet
     deleteSpares();
   }
 
@@ -112,23 +117,29 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /** Index of the first entry; one after {@link #last} if there is none. */
+  /**
+   * Returns the index of the first entry, or one more than {@link #last} if the log is empty.
+   */
   public long first() {
     return first;
   }
 
-  /** Index of the last entry, or of the one that was dropped last. */
+  /**
+   * Returns the index of the last entry or, if the log is empty, of the last dropped entry.
+   */
   public long last() {
     return last;
   }
 
-  /** Indexes of the marked entries, in their order. */
+  /**
+   * Returns the indexes of the marked entries, in order.
+   */
   public List<Long> marked() {
     lock.readLock().lock();
     try {
       List<Long> all = new ArrayList<>();
       for (EntryFile file : files) {
-        all.removeIf(index -> index >= file.header().first()); // they were dropped
+        all.removeIf(index -> index >= file.header().first()); // these entries were truncated
         all.addAll(file.marked());
       }
       all.removeIf(index -> index < first);
@@ -138,7 +149,9 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /** The entry, or null if it is not there. */
+  /**
+   * Returns the entry, or null if the log does not contain it.
+   */
   public byte @Nullable [] read(long index) throws IOException {
     lock.readLock().lock();
     try {
@@ -151,7 +164,9 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /** Number in the list of the file that has the entry. */
+  /**
+   * Returns the list position of the file that contains the entry.
+   */
   private int fileOf(long index) {
     int at = files.size() - 1;
     while (files.get(at).header().first() > index) {
@@ -194,7 +209,9 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /** Drops the entries before this one; what comes next has this index if there is none left. */
+  /**
+   * Drops the entries before this index. If none remains, the next entry has this index.
+   */
   public void dropBefore(long index) throws IOException {
     if (index > last + 1) {
       restart(index);
@@ -202,7 +219,7 @@ public final class EntryLog implements AutoCloseable {
       changing(() -> {
         int dropped = fileOf(Math.min(index, last));
         if (dropped > 0) {
-          files.getLast().keep(index); // or the others would be missed when the log is opened
+          files.getLast().keep(index); // otherwise the dropped files would be reported missing when the log is opened
         }
         lock.writeLock().lock();
         try {
@@ -219,8 +236,7 @@ public final class EntryLog implements AutoCloseable {
   }
 
   /**
-   * Drops the entries behind this one. What comes next has a file of its own: nothing that may
-   * still count is written over.
+   * Drops the entries after this index. The following entries go to a new file, so that no entry that may still be valid is overwritten.
    */
   public void dropAfter(long index) throws IOException {
     if (index < first) {
@@ -234,7 +250,9 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /** Drops all entries; the next one has this index. */
+  /**
+   * Drops all entries. The next entry has the given index.
+   */
   public void restart(long next) throws IOException {
     changing(() -> {
       EntryFile file = begin(next, FileHeader.UNUSED, next);
@@ -244,7 +262,9 @@ public final class EntryLog implements AutoCloseable {
     });
   }
 
-  /** The next entries have another file, which has its place durably on return. */
+  /**
+   * Starts a file for the next entries. Its place in the log is durable on return.
+   */
   private EntryFile begin(long index, FileHeader previous, long kept) throws IOException {
     newestNumber++;
     EntryFile file = spare.poll();
@@ -265,7 +285,9 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /** The files from this one in the list on do not count any more, and the new one does. */
+  /**
+   * Replaces the files from the given list position on with the new file.
+   */
   private void replaceFrom(int at, EntryFile file) {
     lock.writeLock().lock();
     try {
@@ -289,7 +311,9 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /** A change of the log, none of which is made after one has failed. */
+  /**
+   * A modification of the log. No modification is made after one has failed.
+   */
   @FunctionalInterface
   private interface Change {
     void make() throws IOException;

@@ -7,25 +7,29 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * The first page of an entry file. Files are told apart by their number, not by their name, because
- * they are used again. The page has the two newest headers of the file, at 0 and at 2048, so that
- * one of them is whole whenever the other one is being written.
+ * The first page of an entry file. Files are identified by their number rather than their name,
+ * because they are reused. The page holds the file's two newest headers, at 0 and at 2048, so that
+ * one of them is intact while the other is being written.
  *
  * <pre>
  * 0 magic "EMQENTRY"  8 format version  12 CRC32C of bytes 16 to 56
- * 16 number  24 number of the file before it  32 index of its first entry  40 first index needed
- * 48 how often the file's header was written
+ * 16 number  24 number of the previous file  32 index of the first entry  40 first index needed
+ * 48 number of times that the file's header was written
  * </pre>
  *
- * Later files have higher numbers; 0 stands for none. The file before may have entries from this
- * one's first index on, which were cut off.
+ * Later files have higher numbers; 0 means none. The previous file may still contain truncated
+ * entries at or after this file's first index.
  */
 record FileHeader(long number, long previous, long first, long kept, long writes) {
 
-  /** Room for the headers; records begin after it. */
+  /**
+   * The space reserved for the headers. Records begin after it.
+   */
   static final int PAGE_BYTES = 4096;
 
-  /** Stands for the file before the first one, and for one that was never begun. */
+  /**
+   * Represents the predecessor of the first file, and a file that was never started.
+   */
   static final FileHeader UNUSED = new FileHeader(0, 0, 1, 1, 0);
 
   private static final int PLACES = 2;
@@ -35,7 +39,9 @@ record FileHeader(long number, long previous, long first, long kept, long writes
   private static final int FIELDS = 16;
   private static final int END = 56;
 
-  /** Where in the file it stands. */
+  /**
+   * Returns the header's position in the file.
+   */
   int position() {
     return (int) (writes % PLACES) * PLACE_BYTES;
   }
@@ -49,7 +55,9 @@ record FileHeader(long number, long previous, long first, long kept, long writes
     return header;
   }
 
-  /** The newest whole header of a page; empty if there is none. */
+  /**
+   * Returns the newest intact header of a page, or empty if there is none.
+   */
   static Optional<FileHeader> decode(ByteBuffer page) {
     return IntStream.range(0, PLACES)
         .map(place -> place * PLACE_BYTES)

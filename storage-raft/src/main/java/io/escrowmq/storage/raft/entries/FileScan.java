@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads back which entries a file has. */
+/**
+ * Recovers the entries of a file.
+ */
 final class FileScan {
 
   private static final int WINDOW_BYTES = 64 * 1024;
@@ -22,13 +24,15 @@ final class FileScan {
     this.file = file;
   }
 
-  /** A file's header; empty if the file was never begun. Throws if it was, and is damaged. */
+  /**
+   * Returns a file's header, or empty if the file was never started. Throws if the file was started and its header is corrupt.
+   */
   static Optional<FileHeader> header(Path path, DiskFile file) throws IOException {
     ByteBuffer start = ByteBuffer.allocate(FileHeader.PAGE_BYTES + RecordHead.BYTES);
     file.readWhole(start, 0);
     Optional<FileHeader> header = FileHeader.decode(start.flip());
     if (header.isEmpty()) {
-      // Records are written when the header is on the device.
+      // Records are written only after the header is durable.
       for (int at = FileHeader.PAGE_BYTES; at < start.limit(); at++) {
         if (start.get(at) != 0) {
           throw new IOException("the header of " + path + " is damaged");
@@ -38,7 +42,9 @@ final class FileScan {
     return header;
   }
 
-  /** Finds the entries of a file before another one: all up to the last that counts were synced. */
+  /**
+   * Recovers the entries of a file that has a successor. All entries up to the given last index were synced.
+   */
   void readFull(long last) throws IOException {
     while (file.last() < last) {
       RecordHead head = head(file.end());
@@ -50,9 +56,7 @@ final class FileScan {
   }
 
   /**
-   * Finds the entries of the newest file, and returns the {@link RecordHead#opening} for what comes
-   * next. What is whole of an interrupted write counts, and is written and synced again: the device
-   * may not have what the page cache has. Throws if an entry that was synced is damaged.
+   * Recovers the entries of the newest file, and returns the {@link RecordHead#opening} for subsequent records. The intact records of an interrupted write are kept, and are rewritten and synced because they may exist only in the page cache. Throws if a synced entry is corrupt.
    */
   int readNewest() throws IOException {
     RecordHead last = null;
@@ -76,7 +80,9 @@ final class FileScan {
     return head.index() == file.last() + 1 && (last == null || head.opening() >= last.opening());
   }
 
-  /** Null if there is none. */
+  /**
+   * Returns the record header at the position, or null if there is none.
+   */
   private @Nullable RecordHead head(long position) throws IOException {
     return fill(position, RecordHead.BYTES)
         ? RecordHead.decode(file.header().number(), window, (int) (position - windowAt))
@@ -100,8 +106,7 @@ final class FileScan {
   }
 
   /**
-   * The highest opening of the records behind the last good one, 0 if there are none. Throws if one
-   * was written when more was synced than was found.
+   * Returns the highest opening number among the records after the last intact record, or 0 if there are none. Throws if one of those records shows that more entries were synced than were found.
    */
   private int newestBehindEnd() throws IOException {
     int newest = 0;
@@ -131,7 +136,9 @@ final class FileScan {
     }
   }
 
-  /** Has the window hold that many bytes from the position on; false if the file ends before. */
+  /**
+   * Loads the given number of bytes from the position into the window. Returns false if the file ends earlier.
+   */
   private boolean fill(long position, int bytes) throws IOException {
     if (position >= windowAt && position + bytes <= windowAt + window.limit()) {
       return true;
@@ -145,6 +152,6 @@ final class FileScan {
 
   private IOException damaged() {
     return new IOException(
-        file.path() + " is damaged behind entry " + file.last() + ", which was not the last one");
+        file.path() + " is damaged after entry " + file.last() + ", which was not the last one");
   }
 }

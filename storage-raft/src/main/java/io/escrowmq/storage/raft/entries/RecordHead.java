@@ -5,22 +5,24 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands before each entry in a file. Records begin at multiples of 8.
+ * The header that precedes each entry in a file. Records begin at multiples of 8.
  *
  * <pre>
  * 0 CRC32C of the file's number and bytes 4 to 40  4 length of the entry  8 index
- * 16 index up to which all was synced before  24 opening  28 1 if marked  32 CRC32C of the entry
+ * 16 last index synced before this write  24 opening  28 1 if marked  32 CRC32C of the entry
  * </pre>
  *
- * {@code opening} is how often the file had been opened: what an interrupted write left behind the
- * end has a lower one than what follows it. Marked entries are found when the log is opened.
+ * {@code opening} counts how often the file had been opened, so leftovers of an interrupted write
+ * have a lower value than later records. Marked entries are collected when the log is opened.
  */
 record RecordHead(int length, long index, long synced, int opening, boolean marked, int bodyCrc) {
 
   static final int BYTES = 40;
   private static final int ALIGNMENT = 8;
 
-  /** Bytes that the whole record takes. */
+  /**
+   * Returns the size of the whole record in bytes.
+   */
   long recordBytes() {
     return recordBytes(length);
   }
@@ -29,7 +31,9 @@ record RecordHead(int length, long index, long synced, int opening, boolean mark
     return (BYTES + (long) length + ALIGNMENT - 1) & -ALIGNMENT;
   }
 
-  /** Appends the head to the buffer. */
+  /**
+   * Appends the header to the buffer.
+   */
   void encode(long file, ByteBuffer target) {
     int at = target.position();
     target.putInt(0).putInt(length).putLong(index).putLong(synced);
@@ -37,7 +41,9 @@ record RecordHead(int length, long index, long synced, int opening, boolean mark
     target.putInt(at, crc(file, target, at));
   }
 
-  /** Null if no head of this file is at the position. */
+  /**
+   * Decodes a header, or returns null if there is no valid header of this file at the position.
+   */
   static @Nullable RecordHead decode(long file, ByteBuffer source, int at) {
     int length = source.getInt(at + 4);
     if (length < 0 || source.getInt(at) != crc(file, source, at)) {
@@ -52,7 +58,9 @@ record RecordHead(int length, long index, long synced, int opening, boolean mark
         source.getInt(at + 32));
   }
 
-  /** The index that a head at the position would have, for a first look. */
+  /**
+   * Returns the index field of a possible header at the position, as a quick pre-check.
+   */
   static long index(ByteBuffer source, int at) {
     return source.getLong(at + 8);
   }

@@ -1,7 +1,5 @@
 /**
- * The entries that a member has received, on its disk: {@code EntryLog} keeps them in a few files
- * that have their size before they are written and are used again, so that an append is one write
- * and one sync of data alone. The format is in {@code FileHeader} and {@code RecordHead}.
+ * Stores the Raft entries that a member has received. {@link EntryLog} keeps them in a few preallocated, reused files, so that an append is one write and one data-only sync. {@link FileHeader} and {@link RecordHead} define the format.
  */
 @NullMarked
 package io.escrowmq.storage.raft.entries;

@@ -7,11 +7,15 @@ import com.alipay.remoting.rpc.ResponseCommand;
 import com.alipay.remoting.rpc.protocol.RpcRequestCommand;
 import com.alipay.remoting.rpc.protocol.RpcResponseCommand;
 
-/** A call from member to member, or the answer, as bytes on the library's transport. */
+/**
+ * A request between members, or its response, as bytes on JRaft's transport.
+ */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record CallMessage(byte[] bytes) {
 
-  /** Takes the bytes as they are. */
+  /**
+   * Passes the bytes through unchanged.
+   */
   public static final class Serializer implements CustomSerializer {
 
     @Override

@@ -13,19 +13,25 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Folders with everything in them. */
+/**
+ * Recursive operations on folders.
+ */
 public final class FolderTree {
 
   private FolderTree() {}
 
-  /** Deletes it; nothing happens if it is not there. */
+  /**
+   * Deletes the folder and its contents. Does nothing if the folder does not exist.
+   */
   public static void delete(Path folder) throws IOException {
     if (Files.exists(folder)) {
       visit(folder, Files::delete, Files::delete);
     }
   }
 
-  /** Makes everything in it durable, and the names; not its own. */
+  /**
+   * Makes the folder's files and directory entries durable, but not the folder's own entry in its parent.
+   */
   public static void sync(Path folder) throws IOException {
     visit(folder, FolderTree::syncFile, Disk.real()::forceDirectory);
   }
@@ -41,7 +47,9 @@ public final class FolderTree {
     void on(Path path) throws IOException;
   }
 
-  /** A folder comes after everything in it. */
+  /**
+   * Visits each folder after its contents.
+   */
   private static void visit(Path folder, Action onFile, Action onFolder) throws IOException {
     Files.walkFileTree(
         folder,
@@ -65,7 +73,9 @@ public final class FolderTree {
         });
   }
 
-  /** Sizes of its files in bytes, by path in it, with slashes. */
+  /**
+   * Returns the sizes of the folder's files in bytes, by relative path with forward slashes.
+   */
   public static Map<String, Long> sizes(Path folder) throws IOException {
     Map<String, Long> sizes = new TreeMap<>();
     Files.walkFileTree(

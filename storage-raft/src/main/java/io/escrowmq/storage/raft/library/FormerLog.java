@@ -16,19 +16,25 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An earlier version's log, in the library's RocksDB; becomes a {@link LibraryLog} once opened. */
+/**
+ * Converts the Raft log of an earlier release, stored in JRaft's RocksDB, into a {@link LibraryLog} when it is opened.
+ */
 final class FormerLog {
 
   private static final Logger log = LoggerFactory.getLogger(FormerLog.class);
 
-  /** Its folder, beside the one of the log that takes its place. */
+  /**
+   * The folder of the old log, next to the folder of the new log.
+   */
   static final String FOLDER = "log";
 
   private static final String DONE = "log.copied";
 
   private FormerLog() {}
 
-  /** Copies it to the directory, if it is there, and deletes it; may be interrupted anywhere. */
+  /**
+   * Copies the old log, if it exists, to the directory and deletes it. Safe to interrupt at any point.
+   */
   static void replace(Path directory, LogStorageOptions options) throws IOException {
     Path former = directory.resolveSibling(FOLDER);
     Path done = directory.resolveSibling(DONE);
@@ -52,7 +58,7 @@ final class FormerLog {
     LogEntryEncoder encoder = options.getLogEntryCodecFactory().encoder();
     LogStorage from = new RocksDBLogStorage(former.toString(), reading);
     if (!from.init(own)) {
-      throw new IOException("the agreed log in " + former + " cannot be read");
+      throw new IOException("the Raft log in " + former + " cannot be read");
     }
     try (EntryLog to = LibraryLog.open(directory)) {
       long first = from.getFirstLogIndex();
@@ -61,12 +67,12 @@ final class FormerLog {
       for (long index = first; index <= last; index++) {
         LogEntry entry = from.getEntry(index);
         if (entry == null) {
-          throw new IOException("the agreed log in " + former + " lacks entry " + index);
+          throw new IOException("the Raft log in " + former + " lacks entry " + index);
         }
         to.append(List.of(LibraryLog.encoded(entry, encoder)));
       }
       log.info(
-          "{} has its log of {} entries in files of its own", own.getGroupId(), last - first + 1);
+          "{} has converted its log of {} entries to the new file format", own.getGroupId(), last - first + 1);
     } finally {
       from.shutdown();
     }

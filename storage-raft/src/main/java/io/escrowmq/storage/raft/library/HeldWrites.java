@@ -8,7 +8,9 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what is written to a connection until its other end has shown who it is. */
+/**
+ * Buffers the writes to a connection until the peer has authenticated.
+ */
 final class HeldWrites extends ChannelDuplexHandler {
 
   private @Nullable PendingWriteQueue held;
@@ -37,7 +39,9 @@ final class HeldWrites extends ChannelDuplexHandler {
   @Override
   public void flush(ChannelHandlerContext target) {}
 
-  /** Lets everything go out, from now on directly. */
+  /**
+   * Sends the buffered writes, and lets later writes pass directly.
+   */
   void release() {
     if (held != null && context != null) {
       var _ = held.removeAndWriteAll();
@@ -47,7 +51,9 @@ final class HeldWrites extends ChannelDuplexHandler {
     }
   }
 
-  /** Tells all who wait why nothing goes out. */
+  /**
+   * Fails all buffered and later writes with the given cause.
+   */
   void fail(Exception why) {
     if (held != null && failure == null) {
       failure = why;

@@ -6,35 +6,44 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Whether this member was cut off and has just found the others again. Until its leader reaches it,
- * it should take part in no election: with its vote, a member that misses one heartbeat would take
- * the lead from a leader whom everybody hears. A leader has that moment once: members without any
- * may ask so rarely that each question seems to end an isolation, and elect nobody. Thread-safe.
+ * Tracks whether this member has just reconnected after a network partition. Until its leader reaches it, such a member should not take part in elections: with its vote, a member that missed one heartbeat could depose a healthy leader. This grace period is granted only once per leaderless phase. Otherwise, members without a leader might send requests so rarely that each one seems to end a partition, and never elect a leader. Thread-safe.
  */
 final class Isolation {
 
-  /** Silence of so many election time-outs is no lateness. */
+  /**
+   * Silence for this many election timeouts counts as a partition rather than a delay.
+   */
   private static final int SILENCE = 3;
 
-  /** So many of them the leader has. */
+  /**
+   * The length of the grace period, in election timeouts.
+   */
   private static final int PATIENCE = 2;
 
   private final TimeSource clock;
 
-  /** Who wants to be elected since it ended. */
+  /**
+   * The members that have requested a vote since the partition ended.
+   */
   private final Set<String> candidates = ConcurrentHashMap.newKeySet();
 
   private boolean heardAnybody;
   private boolean wasCutOff;
   private long heardNanos;
 
-  /** When there was a leader last, which may have been this member: it hears no questions then. */
+  /**
+   * The last time at which there was a leader. This may have been this member, which then receives no requests.
+   */
   private long ledNanos;
 
-  /** Since when this member has heard others, after silence or for the first time. */
+  /**
+   * The time since which this member has heard from other members, after a partition or for the first time.
+   */
   private long endedNanos;
 
-  /** Since there was a leader last, the next one has had its moment. */
+  /**
+   * Whether the grace period has been used since there last was a leader.
+   */
   private boolean hadItsMoment;
 
   Isolation(TimeSource clock) {
@@ -42,7 +51,9 @@ final class Isolation {
     this.ledNanos = clock.nanos();
   }
 
-  /** There is a leader. */
+  /**
+   * Records that there is a leader.
+   */
   synchronized void led() {
     ledNanos = clock.nanos();
     hadItsMoment = false;
@@ -64,7 +75,9 @@ final class Isolation {
     heardNanos = now;
   }
 
-  /** How long there has been no leader although members hear each other. */
+  /**
+   * Returns how long there has been no leader although members can reach each other.
+   */
   synchronized Duration leaderless(Duration election) {
     long now = clock.nanos();
     boolean silent = now - heardNanos > SILENCE * election.toNanos();
@@ -74,12 +87,16 @@ final class Isolation {
     return Duration.ofNanos(Math.min(now - ledNanos, now - endedNanos));
   }
 
-  /** Another member asked for this one's vote. */
+  /**
+   * Records that another member requested this member's vote.
+   */
   void asked(String member) {
     candidates.add(member);
   }
 
-  /** True while an unheard leader may be there: not if all {@code others} want to be elected. */
+  /**
+   * Whether a leader that this member has not heard from may still exist. False if all {@code others} are candidates.
+   */
   synchronized boolean hasJustEnded(Duration election, int others) {
     return wasCutOff
         && clock.nanos() - endedNanos < PATIENCE * election.toNanos()

@@ -22,8 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The library's log in an {@link EntryLog}, in the library's encoding. Its own storage is RocksDB,
- * which writes every entry three times and changes a file's size with each sync.
+ * Stores JRaft's log in an {@link EntryLog}, in JRaft's encoding. JRaft's default storage is RocksDB, which writes every entry three times and changes a file's size with each sync.
  */
 public final class LibraryLog implements LogStorage {
 
@@ -35,8 +34,7 @@ public final class LibraryLog implements LogStorage {
   private final SyncTimes syncs;
 
   /**
-   * The last few entries, newest first. With each group and each heartbeat the library asks for the
-   * epoch of the entry before, and reads all of that entry for it.
+   * The last few entries, newest first. For each batch and each heartbeat, JRaft looks up the epoch of the previous entry by reading that whole entry.
    */
   private final Deque<LogEntry> newest = new ConcurrentLinkedDeque<>();
 
@@ -57,7 +55,7 @@ public final class LibraryLog implements LogStorage {
       FormerLog.replace(directory, options);
       opened = new Opened(open(directory), codec);
     } catch (IOException e) {
-      log.error("the agreed log cannot be opened", e);
+      log.error("the Raft log cannot be opened", e);
       return false;
     }
     for (long index : entries().marked()) {
@@ -74,7 +72,9 @@ public final class LibraryLog implements LogStorage {
     return EntryLog.open(Disk.real(), directory, FILE_BYTES);
   }
 
-  /** The library wants to be told of configurations when it opens the log. */
+  /**
+   * Encodes an entry. Configuration entries are marked, because JRaft needs them when it opens the log.
+   */
   static Entry encoded(LogEntry entry, LogEntryEncoder encoder) {
     return new Entry(encoder.encode(entry), entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION);
   }
@@ -120,7 +120,7 @@ public final class LibraryLog implements LogStorage {
       byte[] bytes = entries().read(index);
       return bytes == null ? null : opened().codec().decoder().decode(bytes);
     } catch (IOException e) {
-      log.error("an agreed entry cannot be read", e);
+      log.error("a Raft log entry cannot be read", e);
       return null;
     }
   }
@@ -148,7 +148,7 @@ public final class LibraryLog implements LogStorage {
           long next = added.getFirst().getId().getIndex();
           if (next > log.last() + 1) {
             newest.clear();
-            log.restart(next); // the library may say only afterwards that a snapshot has the rest
+            log.restart(next); // JRaft may report only afterwards that a snapshot covers the gap
           } else if (next <= log.last()) {
             throw new IOException("entry " + next + " is there already, up to " + log.last());
           }
@@ -187,13 +187,15 @@ public final class LibraryLog implements LogStorage {
     void make(EntryLog log) throws IOException;
   }
 
-  /** False tells the library that this member has to end. */
+  /**
+   * Applies a change. Returning false tells JRaft that this member must stop.
+   */
   private boolean change(Change change) {
     try {
       syncs.measure(() -> change.make(entries()));
       return true;
     } catch (IOException e) {
-      log.error("the agreed log in {} cannot be written", directory, e);
+      log.error("the Raft log in {} cannot be written", directory, e);
       return false;
     }
   }
@@ -207,7 +209,7 @@ public final class LibraryLog implements LogStorage {
     try {
       open.entries().close();
     } catch (IOException e) {
-      log.warn("the agreed log in {} was not closed in good order", directory, e);
+      log.warn("the Raft log in {} was not closed cleanly", directory, e);
     }
   }
 }

@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which account of this machine is at the other end of a connection, as Linux tells it in {@code
- * /proc/net/tcp} (proc_net_tcp in the kernel's documentation). Elsewhere nobody is known.
+ * Determines which local account owns the other end of a connection, from Linux's {@code /proc/net/tcp} (proc_net_tcp in the kernel's documentation). On other systems the account is always unknown.
  */
 record LocalSockets(Path proc) {
 
@@ -34,12 +33,16 @@ record LocalSockets(Path proc) {
   private static final int STATE = 3;
   private static final int ACCOUNT = 7;
 
-  /** Of this machine. */
+  /**
+   * Uses this machine's {@code /proc}.
+   */
   LocalSockets() {
     this(Path.of("/proc"));
   }
 
-  /** Whether this process' own account holds the other end of a connection that came in. */
+  /**
+   * Whether this process's own account owns the other end of an incoming connection.
+   */
   boolean isOwnCaller(InetSocketAddress caller, InetSocketAddress here) {
     return isOwn(line ->
         line[STATE].equals(ESTABLISHED)
@@ -47,7 +50,9 @@ record LocalSockets(Path proc) {
             && address(line[REMOTE]).equals(Optional.of(here)));
   }
 
-  /** Whether this process' own account listens there. */
+  /**
+   * Whether this process's own account listens at the address.
+   */
   boolean isOwnListener(InetSocketAddress there) {
     return isOwn(line ->
         line[STATE].equals(LISTENS)
@@ -75,12 +80,14 @@ record LocalSockets(Path proc) {
       String own = account();
       return !found.isEmpty() && found.stream().allMatch(line -> line[ACCOUNT].equals(own));
     } catch (IOException e) {
-      log.debug("this system does not tell whose a connection is", e);
+      log.debug("this system does not report the owner of a connection", e);
       return false;
     }
   }
 
-  /** The number of the account under which this process runs. */
+  /**
+   * Returns the id of the account under which this process runs.
+   */
   private String account() throws IOException {
     for (String line : Files.readAllLines(proc.resolve("self/status"))) {
       if (line.startsWith("Uid:")) {
@@ -90,7 +97,9 @@ record LocalSockets(Path proc) {
     throw new IOException("there is no account in " + proc.resolve("self/status"));
   }
 
-  /** An address as the kernel writes it: words of 32 bits in its own byte order, and a port. */
+  /**
+   * Parses an address in the kernel's format: 32-bit words in native byte order, and a port.
+   */
   private static Optional<InetSocketAddress> address(String text) {
     int colon = text.indexOf(':');
     try {
@@ -101,7 +110,7 @@ record LocalSockets(Path proc) {
           swap(bytes, word + 1, word + 2);
         }
       }
-      return Optional.of( // an IPv4 address in an IPv6 one becomes what it is
+      return Optional.of( // an IPv4-mapped IPv6 address becomes an IPv4 address
           new InetSocketAddress(
               InetAddress.getByAddress(bytes), Integer.parseInt(text.substring(colon + 1), 16)));
     } catch (UnknownHostException | IllegalArgumentException | IndexOutOfBoundsException e) {

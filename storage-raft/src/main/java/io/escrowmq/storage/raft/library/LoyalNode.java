@@ -14,16 +14,18 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that helps to replace its leader only if it has not heard it for an election time-out: a
- * {@link MajorityLease} trusts in that. The library looks at it when a member asks whether it would
- * be elected, but not when it then asks for the vote: the leader may have been heard in between.
+ * A node that votes to replace its leader only if it has not heard from the leader for an election timeout, on which a {@link MajorityLease} relies. JRaft checks this for a pre-vote but not for the actual vote request, although the leader may have been heard from in between.
  */
 public class LoyalNode extends NodeImpl {
 
-  /** Bound while this member begins an election because its leader wants it to. */
+  /**
+   * Bound while this member starts an election at its leader's request, for a leadership transfer.
+   */
   private static final ScopedValue<Boolean> INVITED = ScopedValue.newInstance();
 
-  /** A field of a request for a vote that the library does not know. */
+  /**
+   * The number of a field in the vote request that is unknown to JRaft, and marks a leadership transfer.
+   */
   private static final int INVITED_FIELD = 9870;
 
   private final Isolation isolation;
@@ -33,7 +35,9 @@ public class LoyalNode extends NodeImpl {
     this.isolation = new Isolation(clock);
   }
 
-  /** How long there was no leader although members hear each other; to be called now and then. */
+  /**
+   * Returns how long there has been no leader although members can reach each other. Must be called periodically.
+   */
   public Duration leaderless() {
     if (getLeaderId() != null) {
       isolation.led();
@@ -41,7 +45,9 @@ public class LoyalNode extends NodeImpl {
     return isolation.leaderless(election());
   }
 
-  /** The request as the others must get it, if it is one for a vote. */
+  /**
+   * Returns the request to send, adding the transfer mark to a vote request during a leadership transfer.
+   */
   public static Object marked(Object request) {
     return request instanceof RequestVoteRequest vote && INVITED.isBound()
         ? invited(vote)
@@ -86,7 +92,9 @@ public class LoyalNode extends NodeImpl {
     return Duration.ofMillis(getOptions().getElectionTimeoutMs());
   }
 
-  /** A member had no leader when it asked the others whether they would vote for it. */
+  /**
+   * Ignores the response if this member has found a leader since it sent the pre-vote request, or has just reconnected.
+   */
   @Override
   public void handlePreVoteResponse(PeerId peer, long epoch, RequestVoteResponse answer) {
     isolation.heard(election());
@@ -100,7 +108,7 @@ public class LoyalNode extends NodeImpl {
     PeerId leader = getLeaderId();
     boolean follows = leader != null && !leader.equals(getNodeId().getPeerId());
     if (follows && !request.getUnknownFields().hasField(INVITED_FIELD)) {
-      // With such a log, nothing but a leader that was just heard speaks against it.
+      // A candidate with such a log can be denied only because the leader was heard from recently.
       Message answer =
           handlePreVoteRequest(
               request.toBuilder()

@@ -11,16 +11,18 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Until when no other member can lead, by this one's clock. Others vote for a new leader only if
- * they have not heard this one for an election time-out ({@link LoyalNode}), also after a restart
- * ({@code ShardGroup}): a majority's answer holds for so long from the question on. Thread-safe.
+ * A leader lease: the time until which no other member can lead, by this member's clock. Other members vote for a new leader only if they have not heard from this member for an election timeout ({@link LoyalNode}), even after a restart (see the shard group's startup wait). A majority's response is therefore valid for that long from the time of the request. Thread-safe.
  */
 public final class MajorityLease {
 
-  /** Clocks of two machines may run differently by so much. */
+  /**
+   * The fraction of the election timeout that is trusted, which allows for clock drift between machines.
+   */
   private static final double TRUSTED_SHARE = 0.9;
 
-  /** So many questions in the time for which an answer holds: each is a message to every member. */
+  /**
+   * The number of renewals per lease duration. Each renewal is a message to every member.
+   */
   private static final int QUESTIONS = 4;
 
   private static final long NEVER = Long.MIN_VALUE;
@@ -30,7 +32,9 @@ public final class MajorityLease {
   private final long trustedNanos;
   private final long origin;
 
-  /** Nanoseconds after {@link #origin}; {@link #NEVER} before the first answer and at the end. */
+  /**
+   * Nanoseconds after {@link #origin}; {@link #NEVER} before the first response.
+   */
   private final AtomicLong until = new AtomicLong(NEVER);
 
   /** Nanoseconds after {@link #origin}. */
@@ -46,14 +50,15 @@ public final class MajorityLease {
   }
 
   /**
-   * Whether this member led a moment ago and nobody else can since. The node is asked too: it knows
-   * at once when it hands its leadership to another member, which then waits for nothing.
+   * Whether this member led a moment ago and no other member can have led since. Also checks the node, which knows immediately when it transfers its leadership to another member, because that member does not wait for the lease to expire.
    */
   public boolean isCurrent() {
     return !revoked && clock.nanos() - origin < until.get() && node.isLeader(false);
   }
 
-  /** Asks the others, unless that was just done; returns at once. */
+  /**
+   * Requests a renewal from the other members, unless one was just requested. Returns immediately.
+   */
   public void extend() {
     long asked = clock.nanos() - origin;
     boolean due = lastAsked == NEVER || asked - lastAsked >= trustedNanos / QUESTIONS;
@@ -71,7 +76,9 @@ public final class MajorityLease {
     service.handleReadIndexRequest(question, new Answer(asked));
   }
 
-  /** Ends it for good: before this member helps another one to lead, or stops. */
+  /**
+   * Ends the lease permanently, before this member transfers its leadership or stops.
+   */
   public void revoke() {
     revoked = true;
   }
@@ -84,7 +91,9 @@ public final class MajorityLease {
       this.asked = asked;
     }
 
-    /** A node that does not lead passes the question on: the leader's answer means nothing here. */
+    /**
+     * A node that does not lead forwards the request, and the leader's response must not extend this lease.
+     */
     @Override
     public void run(Status status) {
       if (status.isOk() && getResponse().getSuccess() && node.isLeader(false)) {

@@ -3,7 +3,9 @@ package io.escrowmq.storage.raft.library;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import java.util.Optional;
 
-/** The library's options, with what its connections to other members show. */
+/**
+ * JRaft's node options, with the credentials for connections to other members.
+ */
 public final class MemberOptions extends NodeOptions {
 
   private final Optional<MemberProof> proof;
@@ -13,8 +15,7 @@ public final class MemberOptions extends NodeOptions {
   }
 
   /**
-   * How long a leader goes on without a majority: somewhat longer than the others wait for it, who
-   * may only be late. It serves nothing meanwhile, because of its {@link MajorityLease}.
+   * Returns how long a leader stays in office without a majority. This is somewhat longer than the election timeout, because the other members may only be late. Its {@link MajorityLease} prevents the leader from serving in the meantime.
    */
   @Override
   public int getLeaderLeaseTimeoutMs() {

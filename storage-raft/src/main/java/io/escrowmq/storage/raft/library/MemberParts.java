@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Gives the library its own parts, but for what it waits for while the disk syncs. */
+/**
+ * Gives JRaft its default components, except for the log and vote storage, whose syncs it waits for.
+ */
 public final class MemberParts extends DefaultJRaftServiceFactory {
 
   private final SyncTimes syncs;
@@ -34,7 +36,9 @@ public final class MemberParts extends DefaultJRaftServiceFactory {
     return part;
   }
 
-  /** Of a member that does not end by itself: it writes nothing any more. */
+  /**
+   * Closes the files of a member that does not stop by itself, so that it can no longer write.
+   */
   public void closeFiles() {
     files.forEach(Lifecycle::shutdown);
   }

@@ -3,19 +3,22 @@ package io.escrowmq.storage.raft.library;
 import com.alipay.remoting.ExtendedNettyChannelHandler;
 
 /**
- * What members show each other before anything else is read from a connection. Thread-safe.
- *
- * <p>Whoever reaches a member's port and gets through can read every message and every user's
- * secret, and take part in votes.
+ * How members authenticate each other before anything else is read from a connection. Thread-safe. <p>Any peer that reaches a member's port and passes this check can read every message and every user's secret, and can take part in elections.
  */
 public sealed interface MemberProof permits MemberTls, MemberSecret {
 
-  /** Comes first in a connection that a peer opened. */
+  /**
+   * Returns the first handler of a connection that a peer opened.
+   */
   ExtendedNettyChannelHandler accepting();
 
-  /** Comes first in a connection to a peer. */
+  /**
+   * Returns the first handler of a connection to a peer.
+   */
   ExtendedNettyChannelHandler connecting();
 
-  /** Looks whether its files changed; blocks. Called every few seconds. */
+  /**
+   * Reloads the credential files if they have changed. Blocks. Called every few seconds.
+   */
   void refresh();
 }

@@ -2,12 +2,16 @@ package io.escrowmq.storage.raft.library;
 
 import java.security.SecureRandom;
 
-/** Where secrets between members come from. */
+/**
+ * The source of randomness for secrets between members.
+ */
 final class MemberRandomness {
 
   private MemberRandomness() {}
 
-  /** Bytes that nobody can guess. */
+  /**
+   * Returns cryptographically secure random bytes.
+   */
   static byte[] bytes(int length) {
     byte[] bytes = new byte[length];
     new SecureRandom().nextBytes(bytes);

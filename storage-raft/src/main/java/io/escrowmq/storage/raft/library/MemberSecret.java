@@ -18,17 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * For members without certificates, which are all on one machine: a member keeps a secret in its
- * data directory, and talks only to those who may read it. So they have to run under one account.
- *
- * <p>Members of earlier versions show nothing. While the group may have some, a connection like
- * theirs is let in if the system says that this member's own account holds its other end.
+ * Authenticates members without certificates, which must all be on one machine. Each member keeps a secret in its data directory and talks only to peers that can read it, so all members must run under one account. <p>Members of earlier releases do not authenticate. While the group may contain such members, an unauthenticated connection is accepted if the operating system reports that this member's own account owns its other end.
  */
 public final class MemberSecret implements MemberProof {
 
   private static final Logger log = LoggerFactory.getLogger(MemberSecret.class);
 
-  /** A stranger who tries again and again gets one line a minute. */
+  /**
+   * Limits the log to one line per minute for repeated failed attempts.
+   */
   private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final SecretFile file;
@@ -51,7 +49,9 @@ public final class MemberSecret implements MemberProof {
     this.quietUntil = new AtomicLong(clock.nanos());
   }
 
-  /** The secret in this folder, made if there is none; {@code others} are addresses as of now. */
+  /**
+   * Uses the secret in this folder, creating it if necessary. {@code others} supplies the current addresses of the other members.
+   */
   public static MemberSecret in(
       Path folder, String self, Supplier<? extends Collection<String>> others, TimeSource clock)
       throws IOException {
@@ -66,14 +66,18 @@ public final class MemberSecret implements MemberProof {
     return self;
   }
 
-  /** A member showed what it has to. */
+  /**
+   * Records that a member has authenticated.
+   */
   void proved(String member) {
     if (proven.add(member)) {
-      log.debug("member {} shows this one's secret", member);
+      log.debug("member {} has authenticated with this member's secret", member);
     }
   }
 
-  /** Whether a caller that shows nothing is a member of an earlier version. */
+  /**
+   * Whether a caller that does not authenticate is a member of an earlier release.
+   */
   boolean isEarlierMember(Channel caller) {
     return !proven.containsAll(others.get())
         && caller.remoteAddress() instanceof InetSocketAddress there
@@ -81,13 +85,17 @@ public final class MemberSecret implements MemberProof {
         && sockets.isOwnCaller(there, here);
   }
 
-  /** Whether a listener that knows no secrets is a member of an earlier version. */
+  /**
+   * Whether a listener that does not support secrets is a member of an earlier release.
+   */
   boolean isEarlierListener(Channel listener) {
     return listener.remoteAddress() instanceof InetSocketAddress there
         && sockets.isOwnListener(there);
   }
 
-  /** Says in the log who is not let in. */
+  /**
+   * Logs a rejected connection.
+   */
   void refused(Channel caller, String why) {
     long now = clock.nanos();
     long until = quietUntil.get();
@@ -101,7 +109,9 @@ public final class MemberSecret implements MemberProof {
     }
   }
 
-  /** The file is read anew for each connection. */
+  /**
+   * Does nothing, because the file is read again for each connection.
+   */
   @Override
   public void refresh() {}
 
@@ -121,7 +131,9 @@ public final class MemberSecret implements MemberProof {
   private record Front(Supplier<List<ChannelHandler>> handlers)
       implements ExtendedNettyChannelHandler {
 
-    /** Asked for each connection. */
+    /**
+     * Called for each connection.
+     */
     @Override
     public List<ChannelHandler> frontChannelHandlers() {
       return handlers.get();

@@ -12,24 +12,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
- * Found by the library instead of its own, whose timers tick: each node has four, and an idle
- * server would wake up a thousand times a second.
+ * Replaces JRaft's default timer factory, whose timers tick. Each node has four timers, so an idle server would wake up a thousand times a second.
  */
 @SPI(priority = 10)
 public final class MemberTimers extends DefaultRaftTimerFactory {
 
-  /** So many times longer than the library would a candidate waits for votes. */
+  /**
+   * The factor by which a candidate waits longer for votes than JRaft's default.
+   */
   private static final int VOTE_PATIENCE = 2;
 
-  /** So many times later than others a member stands for election that would lead badly. */
+  /**
+   * The factor by which a member that would be a poor leader delays its candidacy.
+   */
   private static final int RELUCTANCE = 3;
 
-  /** Names of their nodes. */
+  /**
+   * The node names of the members that delay their candidacy.
+   */
   private static final Set<String> RELUCTANT = ConcurrentHashMap.newKeySet();
 
   /**
-   * Whether this member leaves elections to others if they want them. It votes as soon as ever,
-   * which a longer election time-out would change.
+   * Sets whether this member lets other members start elections first. It still grants votes as early as before, which would not be the case with a longer election timeout.
    */
   public static void setReluctant(NodeId node, boolean reluctant) {
     if (reluctant) {
@@ -45,13 +49,17 @@ public final class MemberTimers extends DefaultRaftTimerFactory {
         createTimer(name), () -> RELUCTANT.stream().anyMatch(name::endsWith) ? RELUCTANCE : 1);
   }
 
-  /** A member gives its vote after two syncs, which may be slow. */
+  /**
+   * Waits longer, because a member grants its vote only after two syncs, which may be slow.
+   */
   @Override
   public Timer getVoteTimer(boolean shared, String name) {
     return new SlowerTimer(createTimer(name), () -> VOTE_PATIENCE);
   }
 
-  /** What it is told to do later happens so many times later. */
+  /**
+   * Multiplies every delay by a factor.
+   */
   private record SlowerTimer(Timer timer, IntSupplier times) implements Timer {
 
     @Override

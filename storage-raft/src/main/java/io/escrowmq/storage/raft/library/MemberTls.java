@@ -19,8 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mutual TLS between members: whoever has a certificate of their own authority is one, whatever
- * name is in it. Renewed files count for new connections; open ones go on. Thread-safe.
+ * Mutual TLS between members. Any peer with a certificate from the members' authority is a member, regardless of the name in the certificate. Renewed files apply to new connections; open connections continue. Thread-safe.
  */
 public final class MemberTls implements MemberProof {
 
@@ -38,8 +37,7 @@ public final class MemberTls implements MemberProof {
   }
 
   /**
-   * Reads PEM files: this member's chain, its key in PKCS#8 without a password, and what signs
-   * members' certificates and nothing else, several while one replaces another. Throws if unusable.
+   * Reads the PEM files: this member's certificate chain, its key in PKCS#8 without a password, and the authority that signs only members' certificates (several during a rotation). Throws if the files are unusable.
    */
   public static MemberTls read(Path certificate, Path key, Path authority) {
     try {
@@ -71,7 +69,9 @@ public final class MemberTls implements MemberProof {
             .build());
   }
 
-  /** Says in the log what became of changed files. */
+  /**
+   * Reloads changed files and logs the outcome.
+   */
   @Override
   public void refresh() {
     switch (files.refresh()) {
@@ -98,10 +98,13 @@ public final class MemberTls implements MemberProof {
 
   private record First(Supplier<SslContext> context) implements ExtendedNettyChannelHandler {
 
-    /** Asked for each connection. */
+    /**
+     * Called for each connection.
+     */
     @Override
     public List<ChannelHandler> frontChannelHandlers() {
-      // Not on the threads that carry heartbeats: who is back connects several times at once.
+      // Keep handshakes off the threads that carry heartbeats, because a returning member opens
+      // several connections at once.
       return List.of(context.get().newHandler(ByteBufAllocator.DEFAULT, First::handshake));
     }
 

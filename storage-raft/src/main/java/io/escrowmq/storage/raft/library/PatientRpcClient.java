@@ -23,10 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Never keeps the library waiting for a connection. It would ask again and again while it holds its
- * node's lock, and as a lost machine answers nothing, no vote, entry or heartbeat would get
- * through. Here a question without a connection waits, and fails, on a thread of its own. A vote
- * may come late: who gives it writes it down first, and it counts as long as its election lasts.
+ * An RPC client that never blocks JRaft while connecting. JRaft would retry while holding its node's lock, and because a lost machine never responds, no vote, entry or heartbeat would get through. Here a request without a connection waits, and fails, on its own thread. Vote requests get a longer timeout, because a voter first persists its vote, which stays valid for the whole election.
  */
 final class PatientRpcClient implements RpcClient {
 
@@ -34,26 +31,32 @@ final class PatientRpcClient implements RpcClient {
 
   private static final ErrorResponse CONNECTED = ErrorResponse.newBuilder().setErrorCode(0).build();
 
-  /** So many election time-outs. */
+  /**
+   * The timeout of a vote request, in election timeouts.
+   */
   private static final int VOTE_PATIENCE = 4;
 
-  /** A connection that does not come for so long is begun anew: longer than connecting may take. */
+  /**
+   * A connection attempt is restarted after this time, which exceeds the connect timeout.
+   */
   private static final long VAIN_NANOS = Duration.ofMillis(900).toNanos();
 
   /**
-   * A member that has answered nothing for so long is connected to anew. After an interruption of
-   * the network a connection may stay silent for as long again: its packets are sent again ever
-   * more seldom. A member whose disk is slow answers within 3 s, and its vote must not be lost.
+   * A member that has not responded for this time is reconnected. After a network outage, a connection can stay silent for as long again because of retransmission backoff. A member with a slow disk responds within 3 s, and its vote must not be lost.
    */
   private static final long SILENCE_NANOS = Duration.ofSeconds(4).toNanos();
 
   private final RpcClient client;
   private final TimeSource clock;
 
-  /** Since when connections were asked for in vain. */
+  /**
+   * By endpoint, the time since which connection attempts have been failing.
+   */
   private final Map<Endpoint, Long> vain = new ConcurrentHashMap<>();
 
-  /** When members last answered, or were connected to. */
+  /**
+   * By endpoint, the time of the last response or connection.
+   */
   private final Map<Endpoint, Long> heard = new ConcurrentHashMap<>();
 
   PatientRpcClient(RpcClient client, TimeSource clock) {
@@ -61,7 +64,9 @@ final class PatientRpcClient implements RpcClient {
     this.clock = clock;
   }
 
-  /** A ping asks for a connection and for nothing else: who needs it will see whether it comes. */
+  /**
+   * Answers a ping locally, because JRaft pings only to get a connection. The next real request finds out whether connecting works.
+   */
   @Override
   public Object invokeSync(
       Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMs)
@@ -141,7 +146,7 @@ final class PatientRpcClient implements RpcClient {
     try {
       executor.execute(() -> callback.complete(null, cause));
     } catch (RejectedExecutionException e) {
-      log.debug("nobody waits for the connection any more: this member was closed", e);
+      log.debug("dropping a connection failure, because this member was closed", e);
     }
   }
 
@@ -156,8 +161,7 @@ final class PatientRpcClient implements RpcClient {
   }
 
   /**
-   * The transport may keep an empty pool for a member whose connection was lost while it was being
-   * made, and connects to that member no more.
+   * Resets a stuck connection attempt. The transport may keep an empty pool for a member whose connection was lost while it was being established, and then never connects to that member again.
    */
   @Override
   public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {

@@ -8,13 +8,13 @@ import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers a leader's entries and heartbeats at once. The library puts answers in the order of the
- * questions, which it counts anew when a connection ends: it may then wait for one given long ago,
- * and the leader hears nothing for some 15 s. The leader puts them in order itself.
+ * Responds to a leader's entries and heartbeats immediately. JRaft's own processor orders responses by request sequence number, and restarts the numbering when a connection closes. It may then wait for a response that was sent long ago, and the leader hears nothing for about 15 s. The leader orders the responses itself.
  */
 public final class PromptAnswers extends AppendEntriesRequestProcessor {
 
-  /** Takes each leader's questions on a thread of its own, until {@link #destroy}. */
+  /**
+   * Handles each leader's requests on a dedicated thread, until {@link #destroy}.
+   */
   public PromptAnswers() {
     super(null);
   }

@@ -11,7 +11,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A timer with a thread of its own, which wakes up only when something is due. Thread-safe. */
+/**
+ * A timer with its own thread, which wakes up only when a task is due. Thread-safe.
+ */
 final class QuietTimer implements Timer {
 
   private static final Logger log = LoggerFactory.getLogger(QuietTimer.class);
@@ -30,7 +32,9 @@ final class QuietTimer implements Timer {
     return due;
   }
 
-  /** What has not begun by then never does. */
+  /**
+   * Tasks that have not started yet never run.
+   */
   @Override
   public Set<Timeout> stop() {
     thread.shutdown();
@@ -57,7 +61,9 @@ final class QuietTimer implements Timer {
       }
     }
 
-    /** True if it has not begun and never will. */
+    /**
+     * Returns true if the task has not started and never will.
+     */
     @Override
     public boolean cancel() {
       return state.compareAndSet(State.WAITING, State.CANCELLED);

@@ -4,21 +4,22 @@ import com.alipay.remoting.exception.DeserializationException;
 import com.alipay.remoting.serialization.Serializer;
 
 /**
- * Stands where the library's transport has a serializer that makes an object of any class that a
- * peer names. Members never need it: what they send has codecs of its own.
+ * Replaces the serializer of JRaft's transport, which would instantiate any class that a peer names. Members never need that serializer, because their messages have their own codecs.
  */
 final class RefusingSerializer implements Serializer {
 
   private static final byte[] NOTHING = {};
 
-  /** Only answers that tell of an exception come here: the peer learns their status. */
+  /**
+   * Only responses that report an exception get here. The peer still receives their status.
+   */
   @Override
   public byte[] serialize(Object object) {
     return NOTHING;
   }
 
   @Override
-  @SuppressWarnings("TypeParameterUnusedInFormals") // the library's signature
+  @SuppressWarnings("TypeParameterUnusedInFormals") // the signature is the transport's
   public <T> T deserialize(byte[] bytes, String className) throws DeserializationException {
     throw new DeserializationException("objects of " + className + " are not accepted");
   }

@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listener's side of a {@link SecretHandshake}: nothing that a connection brings is read by
- * anybody else before the other end has shown that it knows the secret.
+ * The listener's side of a {@link SecretHandshake}. No data from a connection reaches another handler until the peer has proved that it knows the secret.
  */
 final class SecretAsked extends ByteToMessageDecoder {
 
@@ -25,7 +24,9 @@ final class SecretAsked extends ByteToMessageDecoder {
   private final ByteBuf greeting = SecretHandshake.greeting();
   private @Nullable Expected expected;
 
-  /** What the caller has to answer. */
+  /**
+   * The proof that the caller must send.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Expected(byte[] proof) {}
 
@@ -40,9 +41,9 @@ final class SecretAsked extends ByteToMessageDecoder {
             .executor()
             .schedule(
                 () -> {
-                  // Members of earlier versions keep connections that they do not use yet.
+                  // Members of earlier releases keep connections open that they do not use yet.
                   if (!context.isRemoved() && !secret.isEarlierMember(context.channel())) {
-                    refuse(context, "it did not say who it is");
+                    refuse(context, "it did not authenticate in time");
                   }
                 },
                 PATIENCE_SECONDS,
@@ -67,7 +68,9 @@ final class SecretAsked extends ByteToMessageDecoder {
     }
   }
 
-  /** Whether what has come is a greeting, or the beginning of one. */
+  /**
+   * Whether the received bytes are a greeting, or the beginning of one.
+   */
   private boolean greets(ByteBuf in) {
     int length = Math.min(in.readableBytes(), greeting.readableBytes());
     return in.slice(in.readerIndex(), length).equals(greeting.slice(0, length));
@@ -91,7 +94,7 @@ final class SecretAsked extends ByteToMessageDecoder {
     }
     int name = in.getUnsignedShort(in.readerIndex() + SecretHandshake.PROOF_BYTES);
     if (name > SecretHandshake.LONGEST_NAME) {
-      refuse(context, "it is no member");
+      refuse(context, "it is not a member");
     } else if (in.readableBytes() >= head + name) {
       byte[] shown = SecretHandshake.bytes(in, SecretHandshake.PROOF_BYTES);
       in.skipBytes(Short.BYTES);
@@ -119,7 +122,7 @@ final class SecretAsked extends ByteToMessageDecoder {
       Throwable reason = Objects.requireNonNullElse(cause.getCause(), cause);
       refuse(context, String.valueOf(reason.getMessage()));
     } else {
-      var _ = context.close(); // the network's fault, not the caller's
+      var _ = context.close(); // a network failure, not a fault of the caller
     }
   }
 }

@@ -12,19 +12,22 @@ import java.util.HexFormat;
 import java.util.Set;
 
 /**
- * A member's secret, in a file that only its account can read, at a path without links: 32 random
- * bytes in hexadecimal digits. Read anew for each connection.
+ * A member's secret, in a file that only the member's account can read, at a path without links. The secret is 32 random bytes in hexadecimal. The file is read again for each connection.
  */
 record SecretFile(Path path) {
 
-  /** Every member's file is called so, and no other file is ever read for a secret. */
+  /**
+   * The name of every member's secret file. No file with another name is ever read as a secret.
+   */
   static final String NAME = "member.secret";
 
   private static final int SECRET_BYTES = 32;
   private static final Set<PosixFilePermission> OWNER =
       PosixFilePermissions.fromString("rw-------");
 
-  /** The secret of a member that keeps its files in this folder; made if there is none. */
+  /**
+   * Returns the secret file of a member that keeps its files in this folder, creating it if necessary.
+   */
   static SecretFile in(Path folder) throws IOException {
     SecretFile file = new SecretFile(Files.createDirectories(folder).toRealPath().resolve(NAME));
     if (!file.isUsable()) {
@@ -37,7 +40,7 @@ record SecretFile(Path path) {
     try {
       return read().length == SECRET_BYTES;
     } catch (IOException e) {
-      return false; // missing, damaged or known to others: a new one takes its place
+      return false; // missing, damaged or readable by others: a new secret replaces it
     }
   }
 
@@ -54,32 +57,33 @@ record SecretFile(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
-  /** The secret; throws if this account may not read it, or others may. */
+  /**
+   * Reads the secret. Throws if this account cannot read the file, or if other accounts have access to it.
+   */
   byte[] read() throws IOException {
     if (knowsRights(path)) {
       PosixFileAttributes attributes =
           Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
       if (!attributes.isRegularFile() || !OWNER.containsAll(attributes.permissions())) {
-        throw new IOException(path + " is not a file for its owner alone");
+        throw new IOException(path + " is not a regular file accessible only to its owner");
       }
     }
     if (Files.size(path) != 2L * SECRET_BYTES) {
-      throw new IOException(path + " has no secret");
+      throw new IOException(path + " does not contain a valid secret");
     }
     try {
       return HexFormat.of().parseHex(Files.readString(path, StandardCharsets.US_ASCII));
     } catch (IllegalArgumentException e) {
-      throw new IOException(path + " has no secret", e);
+      throw new IOException(path + " does not contain a valid secret", e);
     }
   }
 
   /**
-   * The secret of another member, where that one says it is. This account has to own the file: one
-   * that somebody else made proves nothing.
+   * Reads another member's secret from the path that the member named. This account must own the file, because a file created by another account proves nothing.
    */
   byte[] readOther(Path named) throws IOException {
     if (!named.isAbsolute() || !named.endsWith(NAME)) {
-      throw new IOException(named + " is no member's secret");
+      throw new IOException(named + " is not a member's secret file");
     }
     if (!Files.getOwner(named, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(path))) {
       throw new IOException(named + " belongs to another account");

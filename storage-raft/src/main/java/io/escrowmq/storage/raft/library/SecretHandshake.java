@@ -17,19 +17,19 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How two members show each other that both may read the file with the listener's secret, without
- * telling it.
+ * The handshake by which two members prove to each other that both can read the listener's secret
+ * file, without disclosing the secret.
  *
  * <pre>
  * caller    greeting: a request of the transport's first protocol, whose content is
- *           0 0x7d  1 version 1  2 number (32)
- * listener  0 "EMQS"  4 version 1  5 length of the path (2)  7 path of its secret, number (32), proof (32)
+ *           0 0x7d  1 version 1  2 nonce (32)
+ * listener  0 "EMQS"  4 version 1  5 length of the path (2)  7 path of its secret, nonce (32), proof (32)
  * caller    0 proof (32)  32 length of the name (2)  34 its address in the list of members
  * </pre>
  *
- * A listener of an earlier version answers the greeting as a request that it does not know. A proof
- * is an HMAC-SHA256 of who shows it, both numbers and both ends of the connection: what is shown on
- * one connection proves nothing on another.
+ * A listener of an earlier release answers the greeting as an unknown request. A proof is an
+ * HMAC-SHA256 of the prover's side, both nonces and both endpoints of the connection, so a proof
+ * cannot be replayed on another connection.
  */
 final class SecretHandshake {
 
@@ -38,13 +38,17 @@ final class SecretHandshake {
   static final int LONGEST_NAME = 300;
   static final int LONGEST_PATH = 4096;
 
-  /** Of the transport's first protocol. */
+  /**
+   * The code of the transport's first protocol.
+   */
   static final byte TRANSPORT = 1;
 
   private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'Q' << 8 | 'S';
   private static final byte VERSION = 1;
 
-  /** Stays as it is, whatever becomes of the class. */
+  /**
+   * Part of the wire format. Must not change, even if the class is renamed.
+   */
   private static final String REQUEST = "io.escrowmq.storage.raft.library.CallMessage";
 
   private static final int ANSWER_PATIENCE_MS = 5000;
@@ -53,11 +57,15 @@ final class SecretHandshake {
 
   private SecretHandshake() {}
 
-  /** What the listener tells. */
+  /**
+   * The listener's challenge.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Challenge(Path secret, byte[] number, byte[] proof) {}
 
-  /** The greeting up to the caller's number. */
+  /**
+   * Returns the greeting up to the caller's nonce.
+   */
   static ByteBuf greeting() {
     byte[] name = REQUEST.getBytes(StandardCharsets.US_ASCII);
     return Unpooled.buffer()
@@ -65,8 +73,8 @@ final class SecretHandshake {
         .writeByte(1) // request
         .writeShort(1) // call
         .writeByte(1)
-        .writeInt(1) // its number
-        .writeByte(1) // serializer, which a class with its own does not use
+        .writeInt(1) // request id
+        .writeByte(1) // serializer, unused for a class with a custom serializer
         .writeInt(ANSWER_PATIENCE_MS)
         .writeShort(name.length)
         .writeShort(0)
@@ -87,7 +95,9 @@ final class SecretHandshake {
         .writeBytes(proof);
   }
 
-  /** What the listener told; null if not all of it has come. Throws if it is something else. */
+  /**
+   * Reads the listener's challenge, or returns null if it is incomplete. Throws if the bytes are not a challenge.
+   */
   static @Nullable Challenge readChallenge(ByteBuf in) throws IOException {
     if (in.readableBytes() < 7) {
       return null;
@@ -95,7 +105,7 @@ final class SecretHandshake {
     int at = in.readerIndex();
     int length = in.getUnsignedShort(at + 5);
     if (in.getInt(at) != MAGIC || in.getByte(at + 4) != VERSION || length > LONGEST_PATH) {
-      throw new IOException("it is no member, or of a later version");
+      throw new IOException("it is not a member, or runs a later version");
     }
     if (in.readableBytes() < 7 + length + NUMBER_BYTES + PROOF_BYTES) {
       return null;
@@ -105,11 +115,13 @@ final class SecretHandshake {
     try {
       return new Challenge(Path.of(path), bytes(in, NUMBER_BYTES), bytes(in, PROOF_BYTES));
     } catch (InvalidPathException e) {
-      throw new IOException("it names no file", e);
+      throw new IOException("it names an invalid path", e);
     }
   }
 
-  /** Takes the answer of an earlier version away; false if not all of it has come. */
+  /**
+   * Skips the response of an earlier release. Returns false if the response is incomplete.
+   */
   static boolean skipResponse(ByteBuf in) throws IOException {
     if (in.readableBytes() < RESPONSE_HEAD_BYTES) {
       return false;
@@ -121,7 +133,7 @@ final class SecretHandshake {
             + in.getUnsignedShort(at + 14)
             + in.getUnsignedInt(at + 16);
     if (in.getByte(at + 1) != 0 || length > LONGEST_RESPONSE) {
-      throw new IOException("it answers with something else");
+      throw new IOException("it sent an unexpected response");
     }
     if (in.readableBytes() < length) {
       return false;
@@ -136,13 +148,17 @@ final class SecretHandshake {
     return bytes;
   }
 
-  /** Who shows a proof. */
+  /**
+   * The side that presents a proof.
+   */
   enum Side {
     CALLER,
     LISTENER
   }
 
-  /** One connection as both of its ends see it. */
+  /**
+   * The endpoints of one connection, in the same form on both sides.
+   */
   record Ends(String caller, String listener) {
 
     static Ends accepted(Channel channel) {
@@ -160,7 +176,9 @@ final class SecretHandshake {
     }
   }
 
-  /** The proof that one side knows the secret. */
+  /**
+   * Computes the proof that one side knows the secret.
+   */
   static byte[] proof(
       byte[] secret, Side side, byte[] callersNumber, byte[] listenersNumber, Ends ends) {
     try {
@@ -172,11 +190,13 @@ final class SecretHandshake {
       mac.update((ends.caller() + "\n" + ends.listener()).getBytes(StandardCharsets.UTF_8));
       return Arrays.copyOf(mac.doFinal(), PROOF_BYTES);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has HmacSHA256", e);
+      throw new IllegalStateException("this Java runtime lacks HmacSHA256", e);
     }
   }
 
-  /** Compares in a time that tells nothing. */
+  /**
+   * Compares in constant time.
+   */
   static boolean same(byte[] one, byte[] other) {
     return MessageDigest.isEqual(one, other);
   }

@@ -15,7 +15,9 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The caller's side of a {@link SecretHandshake}: nothing is sent before it is over. */
+/**
+ * The caller's side of a {@link SecretHandshake}. No other data is sent until the handshake is complete.
+ */
 final class SecretShown extends ByteToMessageDecoder {
 
   private final MemberSecret secret;
@@ -37,7 +39,7 @@ final class SecretShown extends ByteToMessageDecoder {
             .schedule(
                 () -> {
                   if (!context.isRemoved()) {
-                    fail(context, new IOException("it does not say who it is"));
+                    fail(context, new IOException("it did not authenticate in time"));
                   }
                 },
                 SecretAsked.PATIENCE_SECONDS,
@@ -82,7 +84,9 @@ final class SecretShown extends ByteToMessageDecoder {
             context.voidPromise());
   }
 
-  /** What waits goes out behind the proof. */
+  /**
+   * The buffered writes are sent after the proof.
+   */
   private void finish(ChannelHandlerContext context) {
     writes.release();
     context.flush();

@@ -8,12 +8,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** A few bytes that are there whole after a power cut, or as they were before. */
+/**
+ * Writes a small file atomically: after a power failure it has either the old or the new content.
+ */
 public final class SmallFile {
 
   private SmallFile() {}
 
-  /** Writes it in place of what was there; makes the folder if needed. */
+  /**
+   * Replaces the file's content, creating the folder if necessary.
+   */
   public static void write(Path file, String text) throws IOException {
     write(file, text.getBytes(StandardCharsets.UTF_8));
   }

@@ -15,16 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers each request for a snapshot once. A leader whose connection was lost asks again while the
- * member still loads: the library refuses, and answers the same request again at the end. The
- * transport throws at a second answer, the library never notes the end of the loading, and closing
- * the member would wait for ever. So it would after a percent sign in a failure's reason.
+ * Responds to each snapshot request only once. A leader that lost its connection repeats the request while the member is still loading; JRaft rejects it, and responds to the same request again when loading ends. The transport throws on a second response, so JRaft would never record the end of loading, and closing the member would hang. A percent sign in a failure's reason would have the same effect.
  */
 public final class SnapshotAnswers extends InstallSnapshotRequestProcessor {
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotAnswers.class);
 
-  /** Works on the threads of the transport. */
+  /**
+   * Runs on the transport's threads.
+   */
   public SnapshotAnswers() {
     super(null);
   }
@@ -40,7 +39,9 @@ public final class SnapshotAnswers extends InstallSnapshotRequestProcessor {
     return super.processRequest0(member, request, new Verbatim(answer.getRpcCtx(), defaultResp()));
   }
 
-  /** Passes on the first answer. */
+  /**
+   * Forwards only the first response.
+   */
   private record OneAnswer(RpcContext leader, AtomicBoolean given) implements RpcContext {
 
     @Override
@@ -48,7 +49,7 @@ public final class SnapshotAnswers extends InstallSnapshotRequestProcessor {
       if (given.compareAndSet(false, true)) {
         leader.sendResponse(answer);
       } else {
-        log.debug("the leader has an answer already, and does not get {}", answer);
+        log.debug("the leader already has a response, so {} is dropped", answer);
       }
     }
 
@@ -63,7 +64,9 @@ public final class SnapshotAnswers extends InstallSnapshotRequestProcessor {
     }
   }
 
-  /** Says why something failed as it is; the library takes the reason for a format. */
+  /**
+   * Sends a failure's reason verbatim, because JRaft would treat it as a format string.
+   */
   private static final class Verbatim extends RpcRequestClosure {
 
     private final Message kind;

@@ -4,18 +4,26 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 
-/** How long this member's disk takes for a sync, as of late. Thread-safe. */
+/**
+ * Tracks the recent sync latency of this member's disk. Thread-safe.
+ */
 public final class SyncTimes {
 
-  /** An election waits for two of them on each member that votes. */
+  /**
+   * The threshold for a slow sync. An election waits for two syncs on each member that votes.
+   */
   private static final long SLOW_NANOS = Duration.ofMillis(150).toNanos();
 
   private final TimeSource clock;
 
-  /** Of the syncs before, each counts for so much of the typical one. */
+  /**
+   * The weight of each new sample in the moving average.
+   */
   private static final double SHARE = 0.05;
 
-  /** After such a time without a sync nobody knows how long one takes. */
+  /**
+   * After this time without a sync, the latency counts as unknown.
+   */
   private static final long KNOWN_NANOS = Duration.ofMinutes(1).toNanos();
 
   private volatile long lastNanos;
@@ -23,7 +31,9 @@ public final class SyncTimes {
   /** Guarded by this. */
   private double typicalNanos;
 
-  /** Guarded by this; when the last sync ended, if there was one. */
+  /**
+   * The time at which the last sync ended, if there was one. Guarded by this.
+   */
   private long endedNanos;
 
   private boolean known;
@@ -32,7 +42,9 @@ public final class SyncTimes {
     this.clock = clock;
   }
 
-  /** Something that ends with a sync. */
+  /**
+   * An operation that ends with a sync.
+   */
   @FunctionalInterface
   public interface Synced {
     void run() throws IOException;
@@ -52,13 +64,17 @@ public final class SyncTimes {
     known = true;
   }
 
-  /** How long a sync took lately as a rule, at least 1; 0 if none was made. */
+  /**
+   * Returns the typical recent sync time, at least 1 ms, or 0 if there was no recent sync.
+   */
   public synchronized int typicalMs() {
     known = known && clock.nanos() - endedNanos < KNOWN_NANOS;
     return known ? 1 + (int) Duration.ofNanos((long) typicalNanos).toMillis() : 0;
   }
 
-  /** True if others should lead, whose disks are quicker. */
+  /**
+   * Whether the last sync was so slow that a member with a faster disk should lead.
+   */
   public boolean areSlow() {
     return lastNanos > SLOW_NANOS;
   }

@@ -7,8 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The library takes SIGUSR2 for its reports. The JVM stops threads with it for profilers: Flight
- * Recorder would see nothing, and the library would write a report each time instead.
+ * Keeps JRaft from taking over SIGUSR2 for its diagnostic dumps. The JVM uses that signal to suspend threads for profilers, so Flight Recorder would see nothing and JRaft would write a dump each time instead.
  */
 public final class ThreadSignal {
 
@@ -17,14 +16,17 @@ public final class ThreadSignal {
 
   private ThreadSignal() {}
 
-  /** Has the library take it, and gives it back, before any node; false if this JVM has none. */
+  /**
+   * Lets JRaft install its handler and then restores the JVM's. Must be called before any node is created. Returns false if this JVM does not have the signal.
+   */
   public static boolean keep() {
     return KEPT;
   }
 
   private static boolean give() {
     try {
-      // By name: the compiler warns of these classes, and the library uses them without asking.
+      // Use reflection, because the compiler warns about these classes. JRaft uses them in any
+      // case.
       Class<?> signals = Class.forName("sun.misc.Signal");
       Class<?> handlers = Class.forName("sun.misc.SignalHandler");
       Method handle = signals.getMethod("handle", signals, handlers);

@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which epoch this member has seen, and whom it voted for. An election waits for it on each member:
- * one write and one sync in place, where the library's own storage makes a new file each time.
+ * Stores the newest epoch that this member has seen, and its vote. An election waits for this file
+ * on each member, so an update is one write and one sync in place, whereas JRaft's default storage
+ * creates a new file each time.
  *
  * <pre>
- * two places of 2048 bytes, written in turns; the newest whole one counts
+ * two slots of 2048 bytes, written alternately; the newest intact slot is valid
  * 0 CRC32C of bytes 4 to 2048  4 length of the member  8 number of the write  16 epoch  24 member
  * </pre>
  */
@@ -44,7 +45,9 @@ final class VoteFile implements RaftMetaStorage {
   private @Nullable DiskFile file;
   private Vote vote = new Vote(0, 0, PeerId.emptyPeer().toString());
 
-  /** The newest epoch seen, and who got this member's vote in it, as the library writes that. */
+  /**
+   * The newest epoch seen, and the member that received this member's vote in that epoch, in JRaft's notation.
+   */
   private record Vote(long write, long epoch, String member) {}
 
   /** Opened by {@link #init}. */
@@ -72,7 +75,9 @@ final class VoteFile implements RaftMetaStorage {
     }
   }
 
-  /** What an earlier version left in the library's own storage; nothing if there is none. */
+  /**
+   * Reads the vote that an earlier release left in JRaft's default storage, or an empty vote if there is none.
+   */
   private Vote former(RaftMetaStorageOptions options) throws IOException {
     LocalRaftMetaStorage former = new LocalRaftMetaStorage(directory.toString(), new RaftOptions());
     if (!former.init(options)) {
@@ -81,7 +86,9 @@ final class VoteFile implements RaftMetaStorage {
     return new Vote(0, former.getTerm(), former.getVotedFor().toString());
   }
 
-  /** A new file with one vote. */
+  /**
+   * Returns the content of a new file with one vote.
+   */
   private static ByteBuffer places(Vote first) {
     return ByteBuffer.allocate(PLACES * PLACE_BYTES).put(0, encode(first), 0, PLACE_BYTES);
   }
@@ -112,7 +119,7 @@ final class VoteFile implements RaftMetaStorage {
       }
     }
     if (newest == null) {
-      throw new IOException("both places are damaged");
+      throw new IOException("both slots are damaged");
     }
     return newest;
   }
@@ -175,7 +182,7 @@ final class VoteFile implements RaftMetaStorage {
         open.close();
       }
     } catch (IOException e) {
-      log.warn("the votes in {} were not closed in good order", directory, e);
+      log.warn("the votes in {} were not closed cleanly", directory, e);
     }
   }
 }

@@ -1,8 +1,5 @@
 /**
- * What SOFAJRaft is given instead of its own parts: the log and the votes on disk, timers, a node
- * that keeps to its leader, and connections on which members first prove who they are, and through
- * which nothing that names a class comes. Start at {@code MemberParts} and {@code
- * MemberRpcFactory}.
+ * The components that replace SOFAJRaft's defaults: the log and vote storage, the timers, a node with leader stickiness, and connections on which members authenticate first and no peer-named class is deserialized. Start at {@link MemberParts} and {@link MemberRpcFactory}.
  */
 @NullMarked
 package io.escrowmq.storage.raft.library;

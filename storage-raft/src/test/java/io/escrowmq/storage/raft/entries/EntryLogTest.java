@@ -165,7 +165,7 @@ final class EntryLogTest {
     Path file = files().getFirst();
     flip(file, FileHeader.PAGE_BYTES + 3 * RecordHead.recordBytes(1000) + 500);
     assertThatThrownBy(() -> EntryLog.open(disk, folder, 1 << 20))
-        .hasMessageContaining("damaged behind entry 3");
+        .hasMessageContaining("damaged after entry 3");
     flip(file, FileHeader.PAGE_BYTES + 3 * RecordHead.recordBytes(1000) + 500);
     flip(file, FileHeader.PAGE_BYTES + 4 * RecordHead.recordBytes(1000) + 500);
     try (EntryLog log = EntryLog.open(disk, folder, 1 << 20)) {
