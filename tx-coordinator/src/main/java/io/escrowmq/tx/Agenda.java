@@ -10,20 +10,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Which transactions to look at and when, by producer group: so that a group's question need not
- * wait until the walk through the store has passed another group's million. A bounded memory of
- * hints: what is not here is found by the walk, and what is here may be decided or asked already.
- * When it is full, the group with the most entries loses its latest. Thread-safe.
+ * Tracks when transactions are due for a check-back, per producer group, so that one group's check-back does not wait until the scan of the store has passed a million transactions of another group. The entries are bounded hints: the scan finds transactions that are missing here, and an entry may refer to a transaction that is already decided or checked. When the limit is reached, the group with the most entries loses its latest ones. Thread-safe.
  */
 final class Agenda {
 
-  /** About 100 bytes each. */
+  /**
+   * The maximum number of entries, of about 100 bytes each.
+   */
   static final int MOST = 65_536;
 
-  /** Groups beyond these are left to the walk. */
+  /**
+   * The maximum number of groups. Further groups are left to the scan.
+   */
   static final int MOST_GROUPS = 4_096;
 
-  /** Lost by the largest group at once, so that it is looked for seldom. */
+  /**
+   * The number of entries that are evicted from the largest group at once, so that the search for that group is rare.
+   */
   private static final int LOST_AT_ONCE = 256;
 
   private static final Comparator<Entry> ORDER =
@@ -31,19 +34,25 @@ final class Agenda {
           .thenComparingLong(entry -> entry.handle().a())
           .thenComparingLong(entry -> entry.handle().b());
 
-  /** The walk passes this many in one go, so what is opened beside so few need not be noted. */
+  /**
+   * The scan covers this many transactions in one pass, so new transactions are not tracked while no more than this many are open.
+   */
   static final int FEW = 5_000;
 
-  /** Sets are changed only within the map's atomic methods. */
+  /**
+   * The sets are modified only inside the map's atomic methods.
+   */
   private final ConcurrentHashMap<String, TreeSet<Entry>> groups = new ConcurrentHashMap<>();
 
   private final AtomicInteger size = new AtomicInteger();
 
-  /** Transactions known to be undecided; those of another server may be missing. */
+  /**
+   * The number of transactions that are known to be undecided. Those of another server may be missing.
+   */
   private final AtomicLong open;
 
   /**
-   * @param open transactions that are undecided already
+   * @param open the number of transactions that are already undecided
    */
   Agenda(long open) {
     this.open = new AtomicLong(open);
@@ -51,14 +60,18 @@ final class Agenda {
 
   private record Entry(long atMs, Handle handle) {}
 
-  /** A transaction began: most are decided before the time, without anything done for them here. */
+  /**
+   * Records a new transaction. It gets an entry only if many are open, because most transactions are decided before their first check-back.
+   */
   void opened(String group, Handle handle, long atMs) {
     if (open.incrementAndGet() > FEW) {
       add(group, handle, atMs);
     }
   }
 
-  /** A transaction is decided that was to be looked at at this time, if at all. */
+  /**
+   * Records a decision, and removes the transaction's entry for the given time if there is one.
+   */
   void decided(String group, Handle handle, long atMs) {
     open.updateAndGet(known -> Math.max(0, known - 1));
     if (size.get() > 0) {
@@ -66,7 +79,9 @@ final class Agenda {
     }
   }
 
-  /** Notes that the transaction of the group is worth a look at the time. */
+  /**
+   * Adds an entry for a transaction that may be due at the given time.
+   */
   void add(String group, Handle handle, long atMs) {
     Entry entry = new Entry(atMs, handle);
     groups.compute(
@@ -79,7 +94,8 @@ final class Agenda {
           if (entries.add(entry)
               && size.incrementAndGet() > MOST
               && entries.size() > MOST / Math.max(1, groups.size())) {
-            // It has more than its share itself: nobody else need be looked for.
+            // This group exceeds its own share, so there is no need to search for the largest
+            // group.
             entries.pollLast();
             size.decrementAndGet();
           }
@@ -90,7 +106,9 @@ final class Agenda {
     }
   }
 
-  /** Forgets what was added with exactly these arguments. */
+  /**
+   * Removes the entry that was added with exactly these arguments.
+   */
   private void remove(String group, Handle handle, long atMs) {
     groups.computeIfPresent(
         group,
@@ -106,7 +124,9 @@ final class Agenda {
     return List.copyOf(groups.keySet());
   }
 
-  /** True if the group has something to look at now. */
+  /**
+   * Whether the group has an entry that is due.
+   */
   boolean isDue(String group, long nowMs) {
     boolean[] due = {false};
     groups.computeIfPresent(
@@ -118,7 +138,9 @@ final class Agenda {
     return due[0];
   }
 
-  /** Takes out the first that is worth a look now. */
+  /**
+   * Removes and returns the group's first entry that is due.
+   */
   Optional<Handle> take(String group, long nowMs) {
     Handle[] taken = new Handle[1];
     groups.computeIfPresent(
@@ -141,7 +163,8 @@ final class Agenda {
     String largest = "";
     int most = 0;
     for (var group : groups.entrySet()) {
-      // Read without its lock: an old figure chooses another group, no harm.
+      // Read without the entry's lock. A stale size only selects a different group, which is
+      // harmless.
       int entries = group.getValue().size();
       if (entries > most) {
         largest = group.getKey();

@@ -6,8 +6,7 @@ import io.escrowmq.tx.requests.DecisionRequest;
 import java.util.Optional;
 
 /**
- * Asks whether somebody may decide about a transaction, with what the store knows of it. What a
- * request says about itself does not count. Thread-safe.
+ * Checks whether a caller may decide a transaction, based on the stored topic and producer group. The claims in the request itself are not trusted. Thread-safe.
  */
 record Approvals(HoldReader reader, TransactionRegister register) {
 
@@ -17,13 +16,16 @@ record Approvals(HoldReader reader, TransactionRegister register) {
         .ifPresent(it -> it.ask(open.queue().topic(), open.attributes().producerGroup()));
   }
 
-  /** What is known about the transaction, for who may hear it. Blocks. */
+  /**
+   * Reads the state of the transaction, and checks that the caller may see it. Blocks.
+   */
   TransactionState read(DecisionRequest request) {
     TransactionState known = reader.read(request.handle());
     if (known instanceof TransactionState.Open open) {
       ask(request, open);
     } else if (request.approval().isPresent()) {
-      // The hold is gone: what was decided is in the audit trail for as long as that is kept.
+      // The hold is gone. The audit trail has the decided transaction for as long as the trail is
+      // retained.
       Optional<TransactionEntry> decided = register.find(request.handle()).map(Details::entry);
       request
           .approval()

@@ -16,9 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets questions come earlier that were planned by a clock which was put back since: a walk through
- * everything that is not due, a page at a time. Owned by the scheduler's thread, except {@link
- * #begin}.
+ * Moves check-backs earlier that were scheduled before the clock was set back. Scans all transactions that are not due, one page at a time. Owned by the scheduler's thread, except {@link #begin}.
  */
 final class CheckCorrection {
 
@@ -37,22 +35,30 @@ final class CheckCorrection {
     this.outdated = outdated;
   }
 
-  /** The clock was put back; the walk begins with the next run. */
+  /**
+   * Records that the clock was set back. The scan starts with the scheduler's next run.
+   */
   void begin(ClockStep newest) {
     wanted.set(newest);
   }
 
-  /** True if what is under way was begun by the old clock and has to end first. */
+  /**
+   * Whether a scan is requested but not started. In-flight check-backs, which began under the old clock, must finish first.
+   */
   boolean waits() {
     return wanted.get() != null;
   }
 
-  /** True while the walk is not at its end. */
+  /**
+   * Whether a scan is requested or in progress.
+   */
   boolean unfinished() {
     return waits() || step != null;
   }
 
-  /** Looks at one page, if there is a walk; blocks until what was found is written. */
+  /**
+   * Corrects one page if a scan is in progress. Blocks until the corrections are written.
+   */
   void goOn(long nowMs) {
     ClockStep newest = wanted.getAndSet(null);
     if (newest != null) {
@@ -86,13 +92,13 @@ final class CheckCorrection {
                   .write(batch)
                   .thenAccept(receipt -> written(entry, batch, receipt))
                   .exceptionally(error -> {
-                    parts.events().checkError("The time of a question was not corrected", error);
+                    parts.events().checkError("The time of a check-back was not corrected", error);
                     return null;
                   })
                   .toCompletableFuture());
     } catch (IllegalArgumentException | IllegalStateException e) {
-      // This transaction's own trouble must not delay the others.
-      parts.events().checkError("The time of a question about " + entry.id() + " stays", e);
+      // A problem with one transaction must not delay the others.
+      parts.events().checkError("The check-back time of " + entry.id() + " was not corrected", e);
       return Optional.empty();
     }
   }

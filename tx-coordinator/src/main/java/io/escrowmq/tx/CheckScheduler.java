@@ -24,23 +24,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Walks through the transactions that are due for a question. The order is the store's own ({@code
- * Escrow.due}); memory holds two cursors and one page, however many transactions are open.
- *
- * <p>The <em>front</em> cursor follows the clock: each newly due hold is visited once. One that
- * cannot be asked now (nobody connected, group asked enough) simply stays due behind the front and
- * costs no write. A <em>sweep</em> goes over those again: at the beginning, when a member of a
- * group arrives, as soon as tokens allow when a group has a backlog, and now and then in any case.
- * Asked holds get a new time ahead of the front. So nothing is forgotten and nothing is hammered.
- *
- * <p>Before each step of the two the {@link Agenda} is followed, which has the next transactions of
- * every group apart. So no group's question waits until the walk has passed all those of another.
+ * Scans the transactions that are due for a check-back, in the store's own order ({@code Escrow.due}). Only two cursors and one page are kept in memory, however many transactions are open. <p>The <em>front</em> cursor follows the clock and visits each newly due hold once. A hold that cannot be checked at that time (no producer is connected, or the group's rate limit is reached) stays due behind the front and causes no write. A <em>sweep</em> revisits those holds: at startup, when a member of a group connects, as soon as a group with a backlog has tokens, and periodically in any case. A checked hold gets a new time ahead of the front. No transaction is therefore missed, and none is checked too often. <p>Before each step of the two cursors, the scheduler processes the {@link Agenda}, which holds the next transactions of each group separately. One group's check-back therefore does not wait until the scan has passed all transactions of another group.
  */
 final class CheckScheduler implements AutoCloseable {
 
   private static final int FIRST_PAGE = 256;
 
-  /** Engines look through their memory once for each page; about 2 MB. */
+  /**
+   * The maximum page size, about 2 MB. Engines scan their memory once for each page.
+   */
   private static final int MAX_PAGE = 4096;
 
   private static final int MAX_ENTRIES_PER_RUN = 20_000;
@@ -52,7 +44,9 @@ final class CheckScheduler implements AutoCloseable {
   private static final long MAX_SWEEP_GAP_MS = 600_000;
   private static final int SWEEP_GAP_FACTOR = 10;
 
-  /** For a round that is under way when the scheduler is closed. */
+  /**
+   * How long closing waits for a round that is in progress.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private static final Comparator<HoldEntry> DUE_ORDER =
@@ -72,8 +66,8 @@ final class CheckScheduler implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param outdated told the handles whose attributes changed
-   * @param decider ends what is given up
+   * @param outdated notified of the handles whose attributes changed
+   * @param decider ends the transactions that the rules give up on
    */
   CheckScheduler(
       Storage storage,
@@ -97,12 +91,14 @@ final class CheckScheduler implements AutoCloseable {
       Agenda agenda) {}
 
   /**
-   * @param settled completes when all it began is over
-   * @param pauseMs when to run again
+   * @param settled completes when all work that the run started has finished
+   * @param pauseMs the delay until the next run
    */
   record Run(CompletableFuture<Void> settled, long pauseMs) {}
 
-  /** The walk over what stayed due behind the front. */
+  /**
+   * The state of the scan over the holds that stayed due behind the front.
+   */
   private static final class Sweep {
     private boolean active;
     private boolean urgent;
@@ -124,7 +120,7 @@ final class CheckScheduler implements AutoCloseable {
     if (thread.isAlive()) {
       try {
         if (!thread.join(PATIENCE)) {
-          thread.interrupt(); // the store does not answer, or answers another server only
+          thread.interrupt(); // the store is unresponsive, or only serves another server
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -132,17 +128,21 @@ final class CheckScheduler implements AutoCloseable {
     }
   }
 
-  /** A member of the group connected. Cheap if nothing of the group waits. */
+  /**
+   * Reports that a member of the group connected. Cheap if the group has no waiting transactions.
+   */
   void memberArrived(String producerGroup) {
     if (paces.stopWaiting(producerGroup)) {
-      // One flag for all groups: the sweep asks the channel who is there, which is the truth
+      // One flag serves all groups, because the sweep queries the channel for the connected groups
       // anyway.
       sweepSoon.set(true);
       LockSupport.unpark(thread);
     }
   }
 
-  /** The clock was put back: what was planned by it before comes earlier, beginning soon. */
+  /**
+   * Reports that the clock was set back. Check-backs that were scheduled before will soon be moved earlier.
+   */
   void clockPutBack(ClockStep step) {
     questions.correction().begin(step);
     LockSupport.unpark(thread);
@@ -152,15 +152,17 @@ final class CheckScheduler implements AutoCloseable {
     questions.answeredUnknown(handle);
   }
 
-  /** Due transactions of groups without a connected member, as the last sweep saw it. */
+  /**
+   * Returns the number of due transactions of groups without a connected member, as of the last sweep.
+   */
   long waitingForProducer() {
     return sweep.lastNobody;
   }
 
   Run runDue(long nowMs) {
     if (front.isEmpty() || nowMs < lastRunMs) {
-      // The first run, or the clock stepped back: the sweep takes what is due already, so that what
-      // falls due from now on does not wait for it.
+      // This is the first run, or the clock stepped back. The sweep handles the holds that are
+      // already due, so that newly due holds do not wait for them.
       front = Optional.of(justBefore(nowMs));
       sweepSoon.set(true);
     }
@@ -204,7 +206,9 @@ final class CheckScheduler implements AutoCloseable {
     return false;
   }
 
-  /** Returns true if no sweep is under way any more. */
+  /**
+   * Advances the sweep. Returns true if no sweep is in progress afterwards.
+   */
   private boolean sweep(long nowMs) {
     if (!sweep.active && !beginSweep(nowMs)) {
       return true;
@@ -223,7 +227,9 @@ final class CheckScheduler implements AutoCloseable {
     return false;
   }
 
-  /** Returns true if nothing is left behind the front. */
+  /**
+   * Sweeps one page. Returns true if no hold remains behind the front.
+   */
   private boolean sweepPage(long nowMs, int limit) {
     List<HoldEntry> page = due(sweep.cursor, nowMs, limit);
     for (HoldEntry entry : page) {
@@ -274,7 +280,9 @@ final class CheckScheduler implements AutoCloseable {
     return storage.escrow().due(HoldKind.TRANSACTION, after, nowMs + 1, limit);
   }
 
-  /** A place in the order of due times: before everything that is due at the time. */
+  /**
+   * Returns a cursor that precedes all holds that become due at the given time.
+   */
   static HoldEntry justBefore(long nowMs) {
     return new HoldEntry(
         new HoldId(0, 0), JointTransactions.QUEUE, HoldKind.TRANSACTION, 0, nowMs, Bytes.EMPTY);
@@ -288,7 +296,7 @@ final class CheckScheduler implements AutoCloseable {
       } catch (StorageException.Closed e) {
         return;
       } catch (RuntimeException e) {
-        events.checkError("A round of transaction checks was broken off", Stages.unwrapped(e));
+        events.checkError("A round of transaction checks was aborted", Stages.unwrapped(e));
         pauseMs = ERROR_PAUSE_MS;
       }
       if (!closed && !sweepSoon.get()) {

@@ -1,23 +1,18 @@
 package io.escrowmq.tx;
 
 /**
- * The wall clock was put back. What was planned by it before lies too far ahead now, and has to
- * come as much earlier.
- *
- * @param backMs by how much, milliseconds
- * @param fromMs what the clock showed, before it was put back, when this process began to plan by
- *     it
- * @param atMs what the clock showed right after it was put back
+ * A backward step of the wall clock. Times that were scheduled before the step are too far in the future, and must be moved earlier by the same amount.
+ * @param backMs the size of the step, in milliseconds
+ * @param fromMs the clock's time, before the step, at which this process began to schedule by it
+ * @param atMs the clock's time immediately after the step
  */
 public record ClockStep(long backMs, long fromMs, long atMs) {
 
   /**
-   * How much earlier something has to happen.
-   *
-   * @param plannedAtMs what the clock showed when its time was set, milliseconds since the epoch
-   * @param nowMs what the clock shows now
-   * @return milliseconds; 0 for what was planned by the clock as it is now, or by another process
-   *     at a time that may be right
+   * Returns the amount by which a scheduled time must be moved earlier.
+   * @param plannedAtMs the clock's time when the time was scheduled, in milliseconds since the epoch
+   * @param nowMs the clock's current time
+   * @return the amount in milliseconds; 0 if the time was scheduled after the step, or by another process whose clock may have been correct
    */
   public long earlierMs(long plannedAtMs, long nowMs) {
     if (plannedAtMs > nowMs) {

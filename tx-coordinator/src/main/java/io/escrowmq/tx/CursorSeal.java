@@ -11,9 +11,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Makes cursors that say nothing: where a listing is may be the handle of a transaction that its
- * reader is not shown. AES-GCM; the nonce comes from the text itself, so that equal places have
- * equal cursors and no nonce is used for two texts. Thread-safe.
+ * Encrypts cursors, because the position of a listing may be the handle of a transaction that the caller may not see. Uses AES-GCM with a nonce that is derived from the plaintext, so that equal positions have equal cursors and no nonce is used for two plaintexts. Thread-safe.
  */
 final class CursorSeal {
 
@@ -23,7 +21,9 @@ final class CursorSeal {
   private final SecretKeySpec key;
   private final SecretKeySpec nonceKey;
 
-  /** With keys that every server of the store makes. */
+  /**
+   * Creates a cipher with keys that are the same on every server of the store.
+   */
   CursorSeal(Handles handles) {
     this.key = new SecretKeySpec(handles.keyFor("register cursor"), "AES");
     this.nonceKey = new SecretKeySpec(handles.keyFor("register cursor nonce"), "HmacSHA256");
@@ -40,14 +40,13 @@ final class CursorSeal {
       System.arraycopy(sealed, 0, all, NONCE_BYTES, sealed.length);
       return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has AES-GCM and HMAC-SHA256", e);
+      throw new IllegalStateException("the JDK lacks AES-GCM or HMAC-SHA256", e);
     }
   }
 
   /**
-   * The text in a cursor.
-   *
-   * @throws IllegalArgumentException if no server of this store made it
+   * Decrypts a cursor.
+   * @throws IllegalArgumentException if no server of this store created the cursor
    */
   String open(String cursor) {
     try {

@@ -17,8 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Removes the marks of committed delayed messages that are no longer needed: once the message was
- * released, the store itself remembers the decision. Owned by the scheduler's thread.
+ * Deletes the marker rows of committed delayed messages when they are no longer needed: once a message is released, the store itself remembers the decision. Owned by the scheduler's thread.
  */
 final class DecidedRows {
 
@@ -26,7 +25,9 @@ final class DecidedRows {
   private static final int MOST_DELETES = 4000;
   private static final long INTERVAL_MS = 60_000;
 
-  /** The scheduler has questions to ask as well, and in a database each look takes a while. */
+  /**
+   * The time budget of one pass. The scheduler must also send check-backs, and in a database each lookup takes a while.
+   */
   private static final long MOST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Storage storage;
@@ -41,21 +42,24 @@ final class DecidedRows {
     this.events = events;
   }
 
-  /** What stands in a row: when the message was committed, and when it will be delivered. */
+  /**
+   * Returns the value of a row: the commit time and the delivery time of the message.
+   */
   static Bytes value(long nowMs, long deliverAtMs) {
     return Bytes.wrap(
         ByteBuffer.allocate(2 * Long.BYTES).putLong(nowMs).putLong(deliverAtMs).array());
   }
 
-  /** True if the last look did not come to the end of the rows. */
+  /**
+   * Whether the last pass stopped before the end of the rows.
+   */
   boolean unfinished() {
     return cursor.isPresent();
   }
 
   /**
-   * Goes on with a look at all rows, of which one begins each minute. Blocks for the reads.
-   *
-   * @return completes when what was found is removed; false if nothing was
+   * Continues the scan of all rows; a new scan starts every minute. Blocks for the reads.
+   * @return completes when the obsolete rows are deleted, with false if none were
    */
   CompletableFuture<Boolean> tidy(long nowMs) {
     if (!unfinished() && nowMs < nextMs && nextMs - nowMs <= INTERVAL_MS) {
@@ -73,7 +77,8 @@ final class DecidedRows {
 
   private boolean lookAtPage(long nowMs, List<Mutation> deletes) {
     List<TableRow> page = storage.tables().scan(Decisions.DECIDED_TABLE, Bytes.EMPTY, cursor, PAGE);
-    // After the read, so that a slow one is not all that ever happens.
+    // The time budget starts after the read, so that the scan makes progress even if reads are
+    // slow.
     long startedNs = time.nanos();
     for (TableRow row : page) {
       if (late(startedNs)) {
@@ -98,14 +103,16 @@ final class DecidedRows {
         .write(new WriteBatch(deletes, Optional.of(Durability.WRITTEN)))
         .handle((_, error) -> {
           if (error != null) {
-            events.checkError("Marks of delivered messages could not be removed", error);
+            events.checkError("Commit markers of delivered messages could not be removed", error);
           }
           return error == null;
         })
         .toCompletableFuture();
   }
 
-  /** A recalled (discarded) message keeps its mark as long as the store remembers the recall. */
+  /**
+   * Whether the row can be deleted. A recalled (discarded) message keeps its marker for as long as the store remembers the recall.
+   */
   private boolean isSpare(TableRow row, long nowMs) {
     if (ByteBuffer.wrap(row.value().toArray()).getLong(Long.BYTES) > nowMs) {
       return false;

@@ -11,14 +11,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Looks at the store, lets rules decide, writes, and looks again if somebody else was first. That
- * is safe between any number of loops and servers, because each write names in its preconditions
- * what it was decided from. Whoever calls never waits: reads run on virtual threads, and what
- * follows a write on the thread that completes it. Thread-safe.
+ * An optimistic read-decide-write loop: reads the store, applies rules, writes, and starts over after a conflicting write. This is safe with any number of loops and servers, because each write has preconditions on the state from which it was decided. Callers never block: reads run on virtual threads, and the continuation of a write runs on the thread that completes it. Thread-safe.
  */
 public final class DecisionLoop {
 
-  /** Reads at the same time; more wait their turn. */
+  /**
+   * The maximum number of concurrent reads. Further reads wait.
+   */
   private static final int MOST_READS = 128;
 
   private final Function<WriteBatch, CompletionStage<WriteReceipt>> writer;
@@ -47,13 +46,19 @@ public final class DecisionLoop {
     return Stages.await(loop.run(look, rules));
   }
 
-  /** What to do next about a request. */
+  /**
+   * The next step in handling a request.
+   */
   public sealed interface Step<R> {
 
-    /** Say this: the request is over. */
+    /**
+     * Completes the request with a value.
+     */
     record Answer<R>(R value) implements Step<R> {}
 
-    /** Write this, and go on by what became of it. */
+    /**
+     * Writes a batch, and derives the next step from its receipt.
+     */
     record Write<R>(WriteBatch batch, Function<WriteReceipt, Step<R>> then) implements Step<R> {}
 
     /**
@@ -75,13 +80,15 @@ public final class DecisionLoop {
     }
   }
 
-  /** How one kind of request is decided. Never waits; what it throws fails the request. */
+  /**
+   * The rules for one kind of request. They must not block, and an exception from them fails the request.
+   */
   @FunctionalInterface
   public interface Rules<F, R> {
 
     /**
-     * @param known what the store said
-     * @param tries 1 for the first look
+     * @param known the state that was read from the store
+     * @param tries the number of the attempt, starting at 1
      */
     Step<R> decide(F known, int tries);
   }
@@ -100,13 +107,15 @@ public final class DecisionLoop {
   }
 
   /**
-   * @param look reads what the rules have to know; may block
+   * @param look reads the state that the rules need; may block
    */
   <F, R> CompletionStage<R> run(Supplier<F> look, Rules<F, R> rules) {
     return lookAndDecide(look, rules, 1);
   }
 
-  /** The same where something is known already; if it is outdated, the first write fails. */
+  /**
+   * Runs the loop, starting with a state that is already known. If that state is stale, the first write fails.
+   */
   <F, R> CompletionStage<R> run(F known, Supplier<F> look, Rules<F, R> rules) {
     return take(rules.decide(known, 1), look, rules, 1);
   }

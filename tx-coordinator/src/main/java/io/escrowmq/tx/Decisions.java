@@ -29,63 +29,76 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The state machine: what happened and what is known give a reply or one atomic batch. Pure: no
- * clock, no input or output, no state. The rows T1 to T17 of {@code docs/transactions.md} are here.
- *
- * <p>Every batch that decides carries {@link Mutation.RequireHeld}, so of any number of deciders
- * exactly one wins, whatever they believed before. A message with a delivery time stays held after
- * its commit; there the row of {@link #DECIDED_TABLE}, required absent by every batch about such a
- * message, takes the place of the release as the mark that somebody decided.
- *
- * @param ages how old things in the store are; without it the wall clock tells
+ * The transaction state machine: maps an event and the known state to a reply or to one atomic batch. It is pure: no clock, no I/O, no state. It implements the rows T1 to T17 of {@code docs/transactions.md}. <p>Every batch that decides contains {@link Mutation.RequireHeld}, so exactly one of any number of concurrent deciders wins, even if their state was stale. A message with a delivery time stays held after its commit. For such a message, a row in {@link #DECIDED_TABLE} replaces the release as the marker of the decision, and every batch about the message requires that row to be absent.
+ * @param ages the store's clock for the age of its data; if empty, only the wall clock is used
  */
 record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
 
-  /** Committed messages that wait for their delivery time, by hold id. */
+  /**
+   * The table of committed messages that wait for their delivery time, keyed by hold id.
+   */
   static final String DECIDED_TABLE = "tx-decided";
 
-  /** Keys of a message that its audit record has, and how long each may be. */
+  /**
+   * The maximum number of a message's keys in its audit record, and the maximum length of each.
+   */
   private static final int MAX_KEYS = 16;
 
   private static final int MAX_KEY = 255;
 
-  /** What to do with a wish to end a transaction. */
+  /**
+   * The result of a request to end a transaction.
+   */
   sealed interface EndStep {
 
-    /** Answer, nothing changes. */
+    /**
+     * Replies without changing anything.
+     */
     record Reply(Ended outcome) implements EndStep {}
 
-    /** Nothing changes, because another decision is recorded. */
+    /**
+     * Changes nothing, because the opposite decision is recorded.
+     */
     record Conflict(Decision recorded) implements EndStep {}
 
     /**
-     * Try this; if it is not applied, somebody else decided: look again.
-     *
-     * @param visibleAtMs when a committed message becomes visible, milliseconds since the epoch; 0
-     *     for at once, and for a rollback
+     * Writes the batch. If it is not applied, another request decided first, and the state must be read again.
+     * @param visibleAtMs when a committed message becomes visible, in milliseconds since the epoch; 0 for immediately, and for a rollback
      */
     record Try(WriteBatch batch, HoldAttributes before, long visibleAtMs) implements EndStep {}
   }
 
-  /** What holds a message, and what is known about its transaction from then on. */
+  /**
+   * The batch that holds a message, and the resulting state of its transaction.
+   */
   record Held(Handle handle, TransactionState.Open open, WriteBatch batch) {}
 
-  /** What to do with a transaction that is due for a question. */
+  /**
+   * The action for a transaction that is due for a check-back.
+   */
   sealed interface CheckStep {
 
-    /** Ask, if the group can be asked. */
+    /**
+     * Sends a check-back if the group is reachable.
+     */
     record Ask(HoldAttributes attributes, Handle handle, CheckRules rules) implements CheckStep {}
 
-    /** Roll back: the rules of the group say so. */
+    /**
+     * Rolls the transaction back, as the group's rules require.
+     */
     record GiveUp(HoldAttributes attributes, Handle handle, ParkReason reason)
         implements CheckStep {}
 
-    /** Stop asking. */
+    /**
+     * Parks the transaction, which stops its check-backs.
+     */
     record Park(WriteBatch batch, HoldAttributes attributes, Handle handle, ParkReason reason)
         implements CheckStep {}
   }
 
-  /** T1: hold the message. */
+  /**
+   * T1: holds the message.
+   */
   Held hold(HalfMessage half, Handle handle, long nowMs) {
     Message message = half.encode().apply(handle);
     HoldAttributes attributes = attributesFor(half, MessageRules.of(message), nowMs);
@@ -108,7 +121,9 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
     return HoldAttributes.fresh(half, own, nowMs, later(nowMs, firstMs));
   }
 
-  /** T5, T7, T8, T9: a producer, an answer or a person wants to end a transaction. */
+  /**
+   * T5, T7, T8, T9: handles a request to end a transaction, from a producer, a check-back response or an operator.
+   */
   EndStep end(DecisionRequest request, TransactionState known, long nowMs) {
     Decision wanted = request.decision().orElseThrow();
     return switch (known) {
@@ -124,7 +139,9 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
     };
   }
 
-  /** The decision as producers say it. */
+  /**
+   * Converts a decision to the type that producers use.
+   */
   static TransactionServices.Decision said(Decision decision) {
     return switch (decision) {
       case COMMIT -> TransactionServices.Decision.COMMIT;
@@ -133,15 +150,14 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
   }
 
   /**
-   * T10, T13: a question is due.
-   *
+   * T10, T13: handles a check-back that is due.
    * @throws IllegalArgumentException if the coordinator did not write this hold
    */
   CheckStep check(HoldEntry entry, long nowMs) {
     HoldAttributes attributes = attributesOf(entry);
     Handle handle =
         Handle.of(entry.id())
-            .orElseThrow(() -> new IllegalArgumentException(entry.id() + " is no handle"));
+            .orElseThrow(() -> new IllegalArgumentException(entry.id() + " is not a handle"));
     CheckRules resolved = rulesOf(entry, attributes);
     if (resolved.limit() > 0 && attributes.attempts() >= resolved.limit()) {
       return giveUp(resolved, entry, attributes, handle, ParkReason.CHECKS_USED_UP, nowMs);
@@ -158,7 +174,9 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
             () -> new IllegalArgumentException(entry.id() + " was not held by a transaction"));
   }
 
-  /** By the wall clock, and by what the store has seen: the clock may be wrong. */
+  /**
+   * Whether the maximum age has passed by both the wall clock and the store's clock, because the wall clock may be wrong.
+   */
   private boolean isOld(long fromMs, Duration maxAge, long nowMs) {
     return nowMs - fromMs >= maxAge.toMillis()
         && ages.map(clock -> fromMs <= clock.storedBefore(maxAge)).orElse(true);
@@ -181,7 +199,9 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
     return attributes.own().appliedTo(rules.of(attributes.producerGroup(), entry.queue().topic()));
   }
 
-  /** T10: the question was written to a connection. */
+  /**
+   * T10: records that a check-back was written to a connection.
+   */
   WriteBatch afterAsked(
       CheckStep.Ask ask, HoldAttributes asked, Optional<Duration> after, long nowMs) {
     long delayMs =
@@ -193,7 +213,9 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
         .build();
   }
 
-  /** When the batch lets a transaction be looked at again. */
+  /**
+   * Returns the wake-up time to which the batch reschedules a transaction.
+   */
   static long wakeAtMs(WriteBatch batch) {
     for (Mutation mutation : batch.mutations()) {
       if (mutation instanceof Mutation.Reschedule reschedule) {
@@ -203,7 +225,9 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
     throw new IllegalArgumentException("the batch reschedules nothing: " + batch);
   }
 
-  /** The question could not be asked for a reason of this transaction alone: not counted. */
+  /**
+   * Postpones a check-back that failed for a reason specific to this transaction. The attempt is not counted.
+   */
   WriteBatch postponed(HoldEntry entry, long nowMs) {
     return WriteBatch.builder()
         .add(new Mutation.RequireHeld(entry.id()))
@@ -219,9 +243,7 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
   }
 
   /**
-   * The clock was put back: a question that was planned by it before has to come earlier. Empty if
-   * this one was planned by the clock as it is.
-   *
+   * Moves a check-back earlier that was scheduled before the clock was set back. Returns empty if no correction is needed.
    * @throws IllegalArgumentException if the coordinator did not write this hold
    */
   Optional<WriteBatch> corrected(HoldEntry entry, ClockStep step, long nowMs) {
@@ -236,13 +258,15 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
                 entry.id(),
                 attributes.earlier(step, nowMs),
                 HoldKind.TRANSACTION,
-                // Ahead of those that were looked at already.
+                // Keeps the hold ahead of those that were already scanned.
                 Math.max(nowMs + 1, entry.wakeAtMs() - earlierMs))
             .durability(Durability.WRITTEN)
             .build());
   }
 
-  /** T14: ask again about a parked transaction, beginning now; its age counts from now, too. */
+  /**
+   * T14: resumes check-backs for a parked transaction immediately, and restarts its age.
+   */
   WriteBatch rearm(Handle handle, TransactionState.Open open, DecisionMaker decider, long nowMs) {
     return rescheduled(
             handle.holdId(), open.attributes().rearmed(nowMs), HoldKind.TRANSACTION, nowMs)
@@ -257,7 +281,9 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
         ByteBuffer.allocate(HoldId.BYTES).putLong(id.high()).putLong(id.low()).array());
   }
 
-  /** Whether the decider may decide about the transaction, or only its own group may. */
+  /**
+   * Whether the decider may decide the transaction. Operators and policies always may; all others must belong to the transaction's producer group.
+   */
   static boolean mayDecide(DecisionRequest request, TransactionState.Open open) {
     return switch (request.decider().kind()) {
       case PRODUCER, CHECK_ANSWER, HTTP_CHECK, SQL_CHECK, PULL_CHECK ->
@@ -311,9 +337,12 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
     return withKeys;
   }
 
-  /** T8: the record that somebody wants another decision than the recorded one. */
+  /**
+   * T8: returns the audit record of a request that contradicts the recorded decision.
+   */
   static WriteBatch conflict(DecisionRequest request, Decision recorded, long nowMs) {
-    // The hold is gone and with it group and key: the record says what the asker claimed.
+    // The group and the key vanished with the hold, so the record has the group that the request
+    // claimed.
     AuditTrail.Subject subject =
         new AuditTrail.Subject(request.handle().toString(), request.producerGroup(), "", "");
     return WriteBatch.of(
@@ -352,7 +381,9 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
         .add(new Mutation.Reschedule(id, kind, wakeAtMs, attributes.encode()));
   }
 
-  /** A batch that does nothing to a transaction that was decided meanwhile. */
+  /**
+   * Starts a batch that has no effect if the transaction was decided in the meantime.
+   */
   private static WriteBatch.Builder undecided(HoldId id, HoldAttributes attributes) {
     WriteBatch.Builder batch = WriteBatch.builder().add(new Mutation.RequireHeld(id));
     return attributes.deliverAtMs() > 0 ? batch.add(absentRow(id)) : batch;
@@ -370,7 +401,9 @@ record Decisions(RuleBook rules, Optional<RetentionClock> ages) {
     return new Mutation.Require(DECIDED_TABLE, rowKey(id), Mutation.Require.ABSENT);
   }
 
-  /** The interval of the rules, or the default where the hold cannot be understood. */
+  /**
+   * Returns the interval from the rules, or the default interval if the hold cannot be decoded.
+   */
   private long postponeMs(HoldEntry entry) {
     CheckRules resolved;
     try {

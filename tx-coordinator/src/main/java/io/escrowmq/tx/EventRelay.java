@@ -15,7 +15,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts what happens, logs what deserves a line, and tells the listener the rest. Thread-safe. */
+/**
+ * Counts transaction events, logs the important ones, and forwards events to the listener. Thread-safe.
+ */
 final class EventRelay {
 
   private static final Logger log = LoggerFactory.getLogger(TransactionCoordinator.class);
@@ -33,7 +35,9 @@ final class EventRelay {
   private final LongAdder givenUp = new LongAdder();
   private final Checks checks = new Checks(new LongAdder(), new LongAdder(), new LongAdder());
 
-  /** How many were asked, how many were answered, and how many could not be asked. */
+  /**
+   * The numbers of check-backs that were sent, that were answered, and that failed.
+   */
   private record Checks(LongAdder asked, LongAdder answered, LongAdder errors) {}
 
   EventRelay(TimeSource time, Consumer<TransactionEvent> listener) {
@@ -68,7 +72,7 @@ final class EventRelay {
   void checkError(String what, Throwable cause) {
     checks.errors().increment();
     if (mayLog(nextErrorLineNanos)) {
-      log.warn("{}; it is tried again later ({} so far)", what, checks.errors().sum(), cause);
+      log.warn("{}; will retry later ({} errors so far)", what, checks.errors().sum(), cause);
     }
   }
 
@@ -97,7 +101,9 @@ final class EventRelay {
     }
   }
 
-  /** Somebody asked for the other decision than the recorded one. */
+  /**
+   * Reports a request that contradicts the recorded decision.
+   */
   void conflicted(DecisionRequest request, Decision recorded) {
     conflicts.increment();
     if (mayLog(nextConflictLineNanos)) {
@@ -114,7 +120,7 @@ final class EventRelay {
   }
 
   void rearmed(Handle handle, DecisionMaker decider) {
-    log.info("Transaction {} is asked about again, by {}", handle, decider);
+    log.info("Check-backs for transaction {} were resumed by {}", handle, decider);
   }
 
   private boolean mayLog(AtomicLong nextNanos) {

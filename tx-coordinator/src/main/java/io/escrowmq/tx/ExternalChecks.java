@@ -17,11 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks outside where a producer group has an {@link ExternalCheck}, and its connected members where
- * it has none. Every answer goes through the coordinator like any other decider's. A check that
- * cannot be reached is left alone for a while, longer each time, and nothing is counted; a slow one
- * has a bounded number of questions under way, each for a bounded time, and delays no other group.
- * Thread-safe.
+ * Sends check-backs to the {@link ExternalCheck} of a producer group if it has one, and to the group's connected members otherwise. Every response is applied through the coordinator like any other decision. An unreachable check is paused with exponential backoff, and no attempt is counted. A slow check has a bounded number of in-flight requests, each with a timeout, and delays no other group. Thread-safe.
  */
 public final class ExternalChecks implements CheckChannel, AutoCloseable {
 
@@ -30,7 +26,9 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
   private static final long MAX_PAUSE_MS = 60_000;
   private static final Duration MAX_LATER = Duration.ofDays(1);
 
-  /** What {@link ExternalCheck#ask} promises; whoever breaks that is taken for away. */
+  /**
+   * The time within which {@link ExternalCheck#ask} must complete. A check that exceeds it counts as unreachable.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final CheckChannel members;
@@ -41,15 +39,15 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
       _ -> CompletableFuture.completedFuture(new Ended.StillOpen());
 
   /**
-   * @param checks by producer group; closed with this
-   * @param members for all other groups
+   * @param checks the checks by producer group, which are closed with this object
+   * @param members the channel for all other groups
    */
   public ExternalChecks(Map<String, ExternalCheck> checks, CheckChannel members, TimeSource time) {
     this(checks, members, time, PATIENCE);
   }
 
   /**
-   * @param patience how long a question may take before its place is given to another
+   * @param patience the timeout of a check-back, after which its slot is freed
    */
   public ExternalChecks(
       Map<String, ExternalCheck> checks, CheckChannel members, TimeSource time, Duration patience) {
@@ -59,12 +57,16 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
     checks.forEach((group, check) -> lines.put(group, new Line(check)));
   }
 
-  /** Says who decides; before that answers are dropped. */
+  /**
+   * Sets the function that applies decisions. Responses that arrive before this call are dropped.
+   */
   public void decideWith(Function<DecisionRequest, CompletionStage<Ended>> coordinator) {
     decider = coordinator;
   }
 
-  /** The way to one check. */
+  /**
+   * The in-flight count and the backoff state of one check.
+   */
   private static final class Line {
     private final ExternalCheck check;
     private int underWay;
@@ -87,7 +89,9 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
       return true;
     }
 
-    /** Returns the pause if this failure began one. */
+    /**
+     * Ends a request. Returns the length of the pause if this failure started one, and 0 otherwise.
+     */
     synchronized long end(boolean reached, long steadyMs) {
       underWay--;
       if (reached) {
@@ -103,7 +107,9 @@ public final class ExternalChecks implements CheckChannel, AutoCloseable {
     }
   }
 
-  /** Whether this producer group has a check of its own. */
+  /**
+   * Whether the producer group has an external check.
+   */
   public boolean has(String producerGroup) {
     return lines.containsKey(producerGroup);
   }

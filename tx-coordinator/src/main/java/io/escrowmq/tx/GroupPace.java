@@ -3,8 +3,7 @@ package io.escrowmq.tx;
 import io.escrowmq.tx.rules.CheckPolicy;
 
 /**
- * How fast one producer group may be asked: a token bucket whose rate rises linearly after the
- * group came back. Owned by the scheduler's thread.
+ * Limits the rate of check-backs to one producer group with a token bucket, whose rate ramps up linearly after the group reconnects. Owned by the scheduler's thread.
  */
 final class GroupPace {
 
@@ -20,7 +19,9 @@ final class GroupPace {
     this.policy = policy;
   }
 
-  /** Tells whether a member is connected now. */
+  /**
+   * Records whether a member of the group is currently connected.
+   */
   void observe(boolean reachable, long nowMs) {
     if (reachable && !present) {
       presentSinceMs = nowMs;
@@ -47,7 +48,7 @@ final class GroupPace {
 
   private void refill(long nowMs) {
     if (nowMs < refilledMs) {
-      // The clock was put back: neither tokens nor the time since the group came are lost.
+      // The clock was set back. Keeps both the tokens and the time since the group connected.
       presentSinceMs -= refilledMs - nowMs;
       refilledMs = nowMs;
     }

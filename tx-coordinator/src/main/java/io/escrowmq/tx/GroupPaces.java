@@ -9,9 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The paces of the producer groups that have something due. Groups that had nothing due for a whole
- * sweep are forgotten. Owned by the scheduler's thread, except {@link #stopWaiting} and {@link
- * #backlog}.
+ * Holds the rate limiters of the producer groups that have due transactions. A group that had no due transaction during a whole sweep is removed. Owned by the scheduler's thread, except {@link #stopWaiting} and {@link #backlog}.
  */
 final class GroupPaces {
 
@@ -28,12 +26,16 @@ final class GroupPaces {
     this.channel = channel;
   }
 
-  /** A new run: every group's presence is asked for again, once. */
+  /**
+   * Starts a run, in which each group's reachability is queried again, once.
+   */
   void beginRun() {
     observed.clear();
   }
 
-  /** A new sweep finds out anew which groups have more due than they may be asked. */
+  /**
+   * Starts a sweep, which determines again which groups have more due transactions than their rate allows.
+   */
   void beginSweep() {
     backlogged.clear();
   }
@@ -53,12 +55,16 @@ final class GroupPaces {
     return pace;
   }
 
-  /** True if transactions of the group are due and nobody was there; it no longer counts so. */
+  /**
+   * Clears the group's waiting flag. Returns true if the group had due transactions and no connected member.
+   */
   boolean stopWaiting(String group) {
     return waiting.remove(group);
   }
 
-  /** True if transactions of the group are due and nobody was there when it was last looked for. */
+  /**
+   * Whether the group has due transactions and had no connected member when it was last observed.
+   */
   boolean isWaiting(String group) {
     return waiting.contains(group);
   }
@@ -71,7 +77,9 @@ final class GroupPaces {
     return !backlogged.isEmpty();
   }
 
-  /** Marks first and looks then, so that a member who arrives in between is not missed. */
+  /**
+   * Sets the waiting flag before querying the channel, so that a member that connects in between is not missed.
+   */
   private boolean observe(String group) {
     waiting.add(group);
     boolean reachable = channel.reachable(group);
@@ -81,7 +89,9 @@ final class GroupPaces {
     return reachable;
   }
 
-  /** True if there is a backlog and no group that has one may be asked now. */
+  /**
+   * Whether there is a backlog and none of the backlogged groups has a token.
+   */
   boolean allBackloggedAreOut(long nowMs) {
     for (String group : backlogged) {
       if (of(group, nowMs).hasToken()) {

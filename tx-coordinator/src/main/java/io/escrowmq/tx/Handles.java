@@ -14,16 +14,15 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Makes handles: HMAC-SHA256 of producer group, topic, unique key, incarnation and checksums of the
- * body, keyed with the server's secret. So a repeated half message finds its first hold, and nobody
- * can guess the handle of a transaction that is not theirs. All handles of a unique key begin with
- * the same {@link KeyPrefix}. Thread-safe.
+ * Generates handles: an HMAC-SHA256 of the producer group, topic, unique key, incarnation and checksums of the body, keyed with the server's secret. A retried half message therefore finds its first hold, and a client cannot guess the handle of another client's transaction. All handles of a unique key begin with the same {@link KeyPrefix}. Thread-safe.
  */
 final class Handles {
 
   private static final String ALGORITHM = "HmacSHA256";
 
-  /** Longer than a producer group may be: no half message feeds the same bytes. */
+  /**
+   * Longer than any producer group name, so that no half message produces the same HMAC input.
+   */
   private static final String JOINT = "joint transaction".repeat(16);
 
   private static final String MEMBER = "member of a joint".repeat(16);
@@ -37,15 +36,18 @@ final class Handles {
       keyed = Mac.getInstance(ALGORITHM);
       keyed.init(new SecretKeySpec(secret, ALGORITHM));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+      throw new IllegalStateException("the JDK lacks " + ALGORITHM, e);
     }
   }
 
-  /** The handle of the n-th incarnation (0-based) of this message. */
+  /**
+   * Returns the handle of the given incarnation (0-based) of a message.
+   */
   Handle of(HalfMessage half, String uniqueKey, int incarnation) {
     Mac mac = over(half.producerGroup(), half.queue().topic(), uniqueKey);
-    // Two checksums of 32 bits each instead of the body itself, whose digest would cost more than
-    // all else about a half message: they only tell apart what one group sends under one key.
+    // Uses two 32-bit checksums instead of the body, whose digest would cost more than all other
+    // work on a half message. They only need to distinguish the bodies that one group sends under
+    // one key.
     mac.update(
         ByteBuffer.allocate(4 * Integer.BYTES)
             .putInt(incarnation)
@@ -60,12 +62,16 @@ final class Handles {
     return new Handle(KeyPrefix.of(uniqueKey).before(rest.a()), rest.b());
   }
 
-  /** The handle of the joint transaction that a group calls by this key. */
+  /**
+   * Returns the handle of a group's multi-message transaction with this key.
+   */
   Handle joint(String producerGroup, String key) {
     return prefixed(key, cut(over(JOINT, producerGroup, key).doFinal()));
   }
 
-  /** The identity of a message of a joint transaction. */
+  /**
+   * Returns the hold id of a message in a multi-message transaction.
+   */
   HoldId member(Handle transaction, int sequence) {
     Mac mac = over(MEMBER);
     mac.update(
@@ -77,31 +83,41 @@ final class Handles {
     return cut(mac.doFinal()).holdId();
   }
 
-  /** A handle for a message that has no unique key. */
+  /**
+   * Returns a random handle, for a message without a unique key.
+   */
   Handle fresh() {
     return cut(random.bytes(2 * Long.BYTES));
   }
 
-  /** A key of 32 bytes for something else; the same on every server of the store. */
+  /**
+   * Derives a 32-byte key for another purpose. The key is the same on every server of the store.
+   */
   byte[] keyFor(String purpose) {
     return over("key", purpose).doFinal();
   }
 
-  /** 32 hexadecimal digits of a digest. */
+  /**
+   * Returns a digest as 32 hexadecimal digits.
+   */
   static String digest(byte[] bytes) {
     return HexFormat.of().formatHex(shortDigest(bytes));
   }
 
-  /** The first 16 bytes of a SHA-256. */
+  /**
+   * Returns the first 16 bytes of the SHA-256 digest.
+   */
   static byte[] shortDigest(byte[] bytes) {
     try {
       return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(bytes), 2 * Long.BYTES);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("the JDK lacks SHA-256", e);
     }
   }
 
-  /** A digest that has begun with the texts. */
+  /**
+   * Returns a MAC that has already been updated with the given strings.
+   */
   private Mac over(String... texts) {
     byte[][] all = new byte[texts.length][];
     int size = 0;
@@ -111,7 +127,8 @@ final class Handles {
     }
     ByteBuffer bytes = ByteBuffer.allocate(size);
     for (byte[] utf8 : all) {
-      // Length first, so that two different lists of texts never feed the same bytes.
+      // Each string is prefixed with its length, so that different lists never produce the same
+      // input.
       bytes.putInt(utf8.length).put(utf8);
     }
     try {
@@ -119,7 +136,7 @@ final class Handles {
       mac.update(bytes.array());
       return mac;
     } catch (CloneNotSupportedException e) {
-      throw new IllegalStateException("the JDK's " + ALGORITHM + " can be cloned", e);
+      throw new IllegalStateException("the JDK's " + ALGORITHM + " cannot be cloned", e);
     }
   }
 

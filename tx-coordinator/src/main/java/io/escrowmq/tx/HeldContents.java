@@ -59,7 +59,9 @@ public final class HeldContents {
     return parts;
   }
 
-  /** The first message of a transaction of several that has the word among its keys. */
+  /**
+   * Returns the first message of a multi-message transaction that has the given key.
+   */
   Optional<HoldId> firstWith(Handle transaction, String word) {
     return members.read(transaction).members().keySet().stream()
         .map(sequence -> handles.member(transaction, sequence))

@@ -12,26 +12,20 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 
 /**
- * What the coordinator writes beside a held message. Layout, big-endian, drawn in {@code
- * docs/formats/transaction-attributes.md}: int8 0x54, int8 version, int8 decided, int8 parked,
- * int32 attempts, int64 held at, int64 first check at, int64 deliver at, int64 last asked at, then
- * group, unique key, sender and last asked, each as uint8 length and UTF-8.
- *
- * @param producerGroup who may decide
- * @param uniqueKey shortened if long, empty if none
- * @param sender client id of the instance that sent the half message
- * @param attempts questions written to a connection
- * @param heldAtMs when the half message came, milliseconds since the epoch
- * @param firstCheckAtMs when the first question is due, milliseconds since the epoch
- * @param deliverAtMs earliest visibility after a commit, milliseconds since the epoch; 0 for at
- *     once
+ * The attributes that the coordinator stores with a held message. The layout is big-endian and is drawn in {@code docs/formats/transaction-attributes.md}: int8 0x54, int8 version, int8 decided, int8 parked, int32 attempts, int64 held at, int64 first check at, int64 deliver at, int64 last asked at, then group, unique key, sender and last asked, each as uint8 length and UTF-8.
+ * @param producerGroup the group that may decide the transaction
+ * @param uniqueKey the unique key, shortened if it is long; empty if there is none
+ * @param sender the client id of the instance that sent the half message
+ * @param attempts the number of check-backs that were written to a connection
+ * @param heldAtMs when the half message arrived, in milliseconds since the epoch
+ * @param firstCheckAtMs when the first check-back is due, in milliseconds since the epoch
+ * @param deliverAtMs the earliest time of visibility after a commit, in milliseconds since the epoch; 0 for immediately
  * @param decided set on a committed message that waits for its delivery time
- * @param parked why no questions are asked any more
- * @param lastAsked client id that got the last question, empty if none
- * @param lastAskedAtMs when that was, 0 if never
- * @param own what the message itself wants otherwise than its topic, group and cluster
- * @param agesFromMs from when its age counts: when it came, or when questions about it were last
- *     allowed again, milliseconds since the epoch
+ * @param parked the reason why check-backs have stopped
+ * @param lastAsked the client id that received the last check-back; empty if there was none
+ * @param lastAskedAtMs the time of the last check-back; 0 if there was none
+ * @param own the message's overrides of the rules of its topic, group and cluster
+ * @param agesFromMs the time from which the transaction's age counts: its arrival or its last re-arming, in milliseconds since the epoch
  */
 record HoldAttributes(
     String producerGroup,
@@ -51,10 +45,14 @@ record HoldAttributes(
   private static final byte MAGIC = 0x54;
   private static final byte VERSION = 1;
 
-  /** As version 1, followed by the message's own rules. */
+  /**
+   * Version 1, followed by the message's own rules.
+   */
   private static final byte VERSION_WITH_RULES = 2;
 
-  /** As version 2, followed by the time from which the age counts. */
+  /**
+   * Version 2, followed by the time from which the age counts.
+   */
   private static final byte VERSION_REARMED = 3;
 
   private static final int RULES_BYTES = 3 * Integer.BYTES;
@@ -62,7 +60,9 @@ record HoldAttributes(
   private static final int MAX_TEXT_BYTES = 200;
   private static final int KEPT_CHARACTERS = 40;
 
-  /** The attributes of a fresh hold; texts that are too long are shortened recognisably. */
+  /**
+   * Returns the attributes of a new hold. Strings that are too long are shortened but stay recognizable.
+   */
   static HoldAttributes fresh(HalfMessage half, MessageRules own, long nowMs, long firstCheckAtMs) {
     return new HoldAttributes(
         half.producerGroup(),
@@ -88,12 +88,16 @@ record HoldAttributes(
     return changed(attempts, newDecided, newParked, lastAsked, lastAskedAtMs, agesFromMs);
   }
 
-  /** Questions begin anew, and so does the time for them: else an old one were given up at once. */
+  /**
+   * Resets the attempts and the age. Otherwise, an old transaction would be given up again immediately.
+   */
   HoldAttributes rearmed(long nowMs) {
     return changed(0, decided, Optional.empty(), lastAsked, lastAskedAtMs, nowMs);
   }
 
-  /** All times as the clock shows them after it was put back; the delivery time stays. */
+  /**
+   * Adjusts all times to a clock that was set back, except for the delivery time.
+   */
   HoldAttributes earlier(ClockStep step, long nowMs) {
     long heldEarlierMs = step.earlierMs(heldAtMs, nowMs);
     return new HoldAttributes(
@@ -112,7 +116,9 @@ record HoldAttributes(
         agesFromMs - step.earlierMs(agesFromMs, nowMs));
   }
 
-  /** True if the other half message has the same group and unique key. */
+  /**
+   * Whether the half message has the same group and unique key.
+   */
   boolean sameOrigin(HalfMessage half) {
     return producerGroup.equals(half.producerGroup())
         && uniqueKey.equals(shortened(half.uniqueKey().orElse("")));
@@ -151,7 +157,9 @@ record HoldAttributes(
     return Bytes.wrap(out.array());
   }
 
-  /** Stored: never change or reuse one. */
+  /**
+   * Returns the stored code of a decision. Codes must never be changed or reused.
+   */
   private static int code(Decision decision) {
     return switch (decision) {
       case COMMIT -> 1;
@@ -167,7 +175,9 @@ record HoldAttributes(
     };
   }
 
-  /** The oldest that can say it all: what has nothing new stays readable for older software. */
+  /**
+   * Returns the oldest format version that can represent these attributes, so that older software can read holds that use no newer feature.
+   */
   private byte version() {
     if (agesFromMs != heldAtMs) {
       return VERSION_REARMED;
@@ -175,7 +185,9 @@ record HoldAttributes(
     return own.equals(MessageRules.NONE) ? VERSION : VERSION_WITH_RULES;
   }
 
-  /** The attributes, or empty if a different feature wrote the hold. */
+  /**
+   * Decodes the attributes. Returns empty if a different feature wrote the hold.
+   */
   static Optional<HoldAttributes> decode(Bytes bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes.toArray());
     if (in.remaining() < FIXED_BYTES + 4 || in.get() != MAGIC) {
@@ -247,11 +259,13 @@ record HoldAttributes(
     }
   }
 
-  /** The text itself, or for a long one its beginning and a digest: equal texts stay equal. */
+  /**
+   * Returns the text itself or, if it is long, its prefix and a digest. Equal texts stay equal.
+   */
   static String shortened(String text) {
     byte[] utf8 = text.getBytes(UTF_8);
     if (utf8.length <= MAX_TEXT_BYTES) {
-      // What cannot be written in UTF-8 is not kept; in ASCII there is nothing of that kind.
+      // Replaces characters that UTF-8 cannot encode. ASCII text has none.
       return utf8.length == text.length() ? text : new String(utf8, UTF_8);
     }
     return new String(text.substring(0, KEPT_CHARACTERS).getBytes(UTF_8), UTF_8)

@@ -8,10 +8,14 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.tx.requests.Handle;
 import java.util.Optional;
 
-/** Reads from the store what is known about a transaction. Blocks. Thread-safe. */
+/**
+ * Reads the state of a transaction from the store. Blocks. Thread-safe.
+ */
 record HoldReader(Storage storage) {
 
-  /** A hold cannot be decided and be held again, so a second look always settles it. */
+  /**
+   * A decided hold is never held again, so a second read always gives a definite result.
+   */
   private static final int LOOKS = 3;
 
   TransactionState read(Handle handle) {
@@ -36,12 +40,12 @@ record HoldReader(Storage storage) {
           return new TransactionState.Nothing();
         }
         case HELD -> {
-          // Held between the two reads: look again.
+          // The hold was created between the two reads: read again.
         }
       }
     }
     throw new IllegalStateException(
-        "the store says " + handle + " is held and does not give it: run its verification");
+        "the store reports " + handle + " as held but does not return it: verify the store");
   }
 
   static TransactionState ofHeld(HoldEntry entry) {
@@ -54,7 +58,9 @@ record HoldReader(Storage storage) {
         : new TransactionState.Open(entry.queue(), attributes.get());
   }
 
-  /** A committed message that was recalled before its delivery time is gone, but was committed. */
+  /**
+   * A committed message that was recalled before its delivery time is discarded, but still counts as committed.
+   */
   private TransactionState ofDiscarded(Handle handle) {
     boolean committed =
         storage

@@ -15,12 +15,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Which messages a joint transaction was committed with. The audit record of the decision says it
- * in one look-up; where that is gone already, every number is asked for. Blocks. Thread-safe.
+ * Determines the messages with which a multi-message transaction was committed. The decision's audit record provides them in one lookup. If that record is already deleted, every sequence number is looked up. Blocks. Thread-safe.
  */
 final class JointCommitted {
 
-  /** The decision is among the latest records of a transaction, unless somebody insists. */
+  /**
+   * The decision is among a transaction's latest records, unless many conflicting requests followed it.
+   */
   private static final int MAX_RECORDS = 64;
 
   private final Storage storage;
@@ -33,7 +34,9 @@ final class JointCommitted {
     this.audit = new AuditReader(storage);
   }
 
-  /** The messages of a committed transaction in the order of their numbers, and where they are. */
+  /**
+   * Returns the messages of a committed transaction with their locations, in sequence order.
+   */
   List<Placed> of(Handle transaction) {
     return recorded(transaction)
         .map(numbers -> numbers.map(number -> placed(transaction, number)))
@@ -64,7 +67,7 @@ final class JointCommitted {
   }
 
   private Placed placed(Handle transaction, int sequence) {
-    // Nowhere: it waited for its delivery time and was recalled.
+    // A message without a location was recalled while it waited for its delivery time.
     return found(transaction, sequence).orElse(new Placed(sequence, -1, 0));
   }
 

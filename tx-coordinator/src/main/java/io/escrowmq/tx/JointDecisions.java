@@ -32,10 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The batches of joint transactions. Pure. A joint transaction is an <em>anchor</em>, a held
- * message like any other transaction's, so that it is asked about, parked, decided and remembered
- * as one; and its <em>members</em>, held until the anchor is decided. Releasing or discarding the
- * anchor, in the same batch as the members, is the decision.
+ * Builds the batches of multi-message transactions. Pure. Such a transaction consists of an <em>anchor</em> and its <em>members</em>. The anchor is a held message like that of any other transaction, so it is checked back, parked, decided and remembered in the same way. The members are held until the anchor is decided. The decision is the release or discard of the anchor, in the same batch as the members.
  */
 record JointDecisions(Handles handles) {
 
@@ -44,15 +41,16 @@ record JointDecisions(Handles handles) {
   private static final int ATTRIBUTES_BYTES = 2 + 2 * Long.BYTES + Integer.BYTES;
 
   /**
-   * A batch that decides.
-   *
-   * @param holds place of each member's precondition in the batch, by number
-   * @param changes place of each released or rescheduled member in the batch, by number
+   * A batch that decides a transaction.
+   * @param holds the index of each member's precondition in the batch, by sequence number
+   * @param changes the index of each member's release or reschedule in the batch, by sequence number
    */
   record Attempt(
       WriteBatch batch, SortedMap<Integer, Integer> holds, SortedMap<Integer, Integer> changes) {
 
-    /** Members that the store does not hold though they are registered. */
+    /**
+     * Returns the members that are registered but that the store does not hold.
+     */
     List<Integer> missing(WriteReceipt receipt) {
       return holds.entrySet().stream()
           .filter(hold -> {
@@ -68,7 +66,9 @@ record JointDecisions(Handles handles) {
     return open.queue().equals(JointTransactions.QUEUE);
   }
 
-  /** What the producer is asked about, and what becomes visible of the anchor on commit. */
+  /**
+   * Returns the anchor message, which is sent in check-backs and becomes visible on commit.
+   */
   static Message anchor(OpenRequest opening, Handle transaction, long nowMs) {
     Map<String, String> properties = new LinkedHashMap<>();
     properties.put(MessageProperties.UNIQUE_KEY, opening.key());
@@ -86,7 +86,9 @@ record JointDecisions(Handles handles) {
         .build();
   }
 
-  /** T4: hold one more. */
+  /**
+   * T4: holds one more message.
+   */
   WriteBatch add(JointMessage message, Bytes digest, long registerVersion) {
     Handle transaction = message.transaction();
     JointRows.Member member = new JointRows.Member(message.queue(), message.deliverAtMs(), digest);
@@ -106,16 +108,22 @@ record JointDecisions(Handles handles) {
             JointRows.TABLE, JointRows.registerKey(transaction), JointRows.registerValue()));
   }
 
-  /** Place of the hold in the batch of {@link #add}. */
+  /**
+   * The index of the hold in the batch of {@link #add}.
+   */
   static final int HOLD_IN_ADD = 2;
 
-  /** Takes back a row whose message could not be held. */
+  /**
+   * Deletes the row of a message that could not be held.
+   */
   static WriteBatch remove(Handle transaction, int sequence) {
     return WriteBatch.of(
         new Mutation.Delete(JointRows.TABLE, JointRows.memberKey(transaction, sequence)));
   }
 
-  /** The numbers that a commit names and nobody added. */
+  /**
+   * Returns the sequence numbers that a commit names but that were never added.
+   */
   static List<Integer> absent(DecisionRequest request, JointRows.Register register) {
     if (!isCommit(request) || request.named().isEmpty()) {
       return List.of();
@@ -125,7 +133,9 @@ record JointDecisions(Handles handles) {
     return List.copyOf(absent);
   }
 
-  /** T5, T7: decide all at once. */
+  /**
+   * T5, T7: decides all messages at once.
+   */
   Attempt decide(
       DecisionRequest request,
       TransactionState.Open anchor,
@@ -229,7 +239,9 @@ record JointDecisions(Handles handles) {
             "holds", holds));
   }
 
-  /** The transaction that a message belongs to; empty if something else holds it. */
+  /**
+   * Returns the transaction to which a message belongs, or empty if the hold belongs to another feature.
+   */
   static Optional<Handle> transactionOf(Bytes attributes) {
     ByteBuffer in = ByteBuffer.wrap(attributes.toArray());
     return in.remaining() == ATTRIBUTES_BYTES

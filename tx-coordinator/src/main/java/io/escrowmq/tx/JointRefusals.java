@@ -4,15 +4,16 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 
-/** Why something about a transaction of several messages is refused. Nothing has changed then. */
+/**
+ * Creates the errors with which requests about multi-message transactions are rejected. A rejected request has changed nothing.
+ */
 final class JointRefusals {
 
   private JointRefusals() {}
 
   /**
-   * Nothing can be added to it or opened under its key.
-   *
-   * @param transaction its handle, or the key
+   * The transaction is decided, so no message can be added and its key cannot be opened again.
+   * @param transaction the transaction's handle or key
    */
   static BrokerException decided(String transaction, Decision decision) {
     return new BrokerException(
@@ -23,14 +24,16 @@ final class JointRefusals {
         "Begin a new transaction, with a new key.");
   }
 
-  /** Never opened here, or forgotten. */
+  /**
+   * The transaction was never opened on this broker, or is no longer retained.
+   */
   static BrokerException notFound(String transaction) {
     return new BrokerException(
         ErrorCode.TRANSACTION_NOT_FOUND,
         "there is no transaction of several messages "
             + transaction
             + " on this broker, or it was decided longer ago than decisions are kept",
-        "Use the id as opening the transaction gave it, on the broker that opened it.");
+        "Use the id that opening the transaction returned, on the broker that opened it.");
   }
 
   static BrokerException foreign(String transaction, String group) {
@@ -47,7 +50,9 @@ final class JointRefusals {
         "Give every message of a transaction a number of its own; repeat an addition unchanged.");
   }
 
-  /** An earlier transaction with its key is forgotten, but one of that one's messages is not. */
+  /**
+   * An earlier transaction with the same key is no longer retained, but one of its messages still is.
+   */
   static BrokerException keyUsed(String transaction, int sequence) {
     return new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,

@@ -16,15 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The register of joint transactions: which messages belong to one. Both kinds of rows vanish with
- * the decision. Layout, big-endian, drawn in {@code docs/formats/transaction-attributes.md}:
- *
- * <ul>
- *   <li>the register row, key int64 a, int64 b of the handle, value int8 version. Every addition
- *       writes it anew, so its version in the store tells a decision whether it saw everything;
- *   <li>a row per message, key int64 a, int64 b, int32 sequence; value int8 version, int64 deliver
- *       at, int32 queue, 16 bytes digest, then the topic in UTF-8.
- * </ul>
+ * The rows that record which messages belong to a multi-message transaction. Both kinds of rows are deleted with the decision. The layout is big-endian and is drawn in {@code docs/formats/transaction-attributes.md}: <ul> <li>the register row: the key is int64 a, int64 b of the handle; the value is int8 version. Every addition rewrites this row, so its version in the store shows whether a decision saw all messages; <li>one row per message: the key is int64 a, int64 b, int32 sequence; the value is int8 version, int64 deliver at, int32 queue, 16 bytes digest, then the topic in UTF-8. </ul>
  */
 record JointRows(Storage storage) {
 
@@ -54,8 +46,7 @@ record JointRows(Storage storage) {
       byte version = in.get();
       if (version != VERSION) {
         throw new IllegalStateException(
-            ("a message of a joint transaction was added by a newer version of this"
-                    + " software (row version %s, known is %s): start that version to decide it")
+            ("a message of a multi-message transaction was added by a newer version of this" + " software (row version %s, known is %s): start that version to decide it")
                 .formatted(version, VERSION));
       }
       long deliverAtMs = in.getLong();
@@ -68,9 +59,8 @@ record JointRows(Storage storage) {
   }
 
   /**
-   * What was added to a transaction.
-   *
-   * @param version of the register row, read before the members
+   * The messages that were added to a transaction.
+   * @param version the version of the register row, read before the members
    */
   record Register(long version, SortedMap<Integer, Member> members) {}
 
@@ -91,12 +81,16 @@ record JointRows(Storage storage) {
             .array());
   }
 
-  /** The version of the register row; {@code Require.ABSENT} before the first addition. Blocks. */
+  /**
+   * Returns the version of the register row, which is {@code Require.ABSENT} before the first addition. Blocks.
+   */
   long version(Handle transaction) {
     return storage.tables().get(TABLE, registerKey(transaction)).map(TableRow::version).orElse(0L);
   }
 
-  /** The message with the number, if it was added. Blocks. */
+  /**
+   * Returns the message with the sequence number, if it was added. Blocks.
+   */
   Optional<Member> member(Handle transaction, int sequence) {
     return storage
         .tables()
@@ -104,7 +98,9 @@ record JointRows(Storage storage) {
         .map(row -> Member.decode(row.value()));
   }
 
-  /** Everything that was added when the version was read, perhaps more. Blocks. */
+  /**
+   * Reads all messages that had been added when the version was read, and possibly later ones. Blocks.
+   */
   Register read(Handle transaction) {
     long version = version(transaction);
     SortedMap<Integer, Member> members = new TreeMap<>();

@@ -32,14 +32,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Transactions of several messages: opened, added to, and decided once for all of them, in one
- * atomic batch. Undecided ones are asked about as single ones are. Requests, answers and refusals
- * are those of {@link JointServices}. Thread-safe and non-blocking; what is said of failures at
- * {@link TransactionCoordinator} holds here too: repeating a call is always safe.
+ * Coordinates multi-message transactions, which are opened, extended with messages, and decided for all messages in one atomic batch. Undecided ones get check-backs like single-message transactions. The requests, responses and errors are those of {@link JointServices}. Thread-safe and non-blocking. Failures behave as described for {@link TransactionCoordinator}: retrying a call is always safe.
  */
 public final class JointTransactions {
 
-  /** Where anchors go when they are committed; nobody else sends there. */
+  /**
+   * The queue to which anchors go when they are committed. No other messages are sent to it.
+   */
   public static final QueueId QUEUE = new QueueId(JointServices.TOPIC, 0);
 
   private static final int MAX_KEY_BYTES = 255;
@@ -77,7 +76,7 @@ public final class JointTransactions {
   }
 
   /**
-   * @throws io.escrowmq.spi.protocol.BrokerException if none can have the id
+   * @throws io.escrowmq.spi.protocol.BrokerException if the id is not a valid transaction id
    */
   public static Handle handle(String transactionId) {
     try {
@@ -87,7 +86,9 @@ public final class JointTransactions {
     }
   }
 
-  /** Begins a transaction, or finds the one that was begun under this key. */
+  /**
+   * Opens a transaction, or returns the one that is already open under this key.
+   */
   public CompletionStage<Opened> open(OpenRequest request) {
     checkKey(request.key());
     Handle handle = handles.joint(request.producerGroup(), request.key());
@@ -108,7 +109,9 @@ public final class JointTransactions {
         .thenCompose(receipt -> opened(half, held, receipt.outcome(0)));
   }
 
-  /** Holds one more message. Repeating the call for the same message finds the first one. */
+  /**
+   * Holds one more message. A repeated call for the same message returns the first one.
+   */
   public CompletionStage<Added> add(JointMessage message) {
     Bytes digest = digest(message);
     return turns.take(
@@ -116,7 +119,9 @@ public final class JointTransactions {
         () -> loop.run(() -> look(message), (before, _) -> add(message, digest, before)));
   }
 
-  /** Decides, or says why not. Repeating the call never changes a decision. */
+  /**
+   * Decides the transaction, or reports why it cannot be decided. Repeating the call never changes a decision.
+   */
   public CompletionStage<Ended> end(EndRequest request) {
     return request.decision() == TransactionServices.Decision.UNKNOWN
         ? CompletableFuture.completedFuture(new Ended.StillOpen())
@@ -143,9 +148,8 @@ public final class JointTransactions {
   }
 
   /**
-   * The decision of somebody who knows the transaction only as one: it is about all of it.
-   *
-   * @param anchor as it was a moment ago
+   * Applies the decision of a caller that treats the transaction as a single message. The decision covers all its messages.
+   * @param anchor the recently read state of the anchor
    */
   CompletionStage<TransactionServices.Ended> endAll(
       DecisionRequest request, TransactionState.Open anchor) {
@@ -163,7 +167,7 @@ public final class JointTransactions {
                       "the store lost messages of %s, numbers %s: run its verification"
                           .formatted(request.handle(), it.missing()));
               case Ended.OtherMessages _, Ended.StillOpen _ ->
-                  throw new IllegalStateException("a decision about all was answered " + ended);
+                  throw new IllegalStateException("unexpected result of a decision on all messages: " + ended);
             });
   }
 
@@ -203,7 +207,7 @@ public final class JointTransactions {
           throw JointRefusals.decided(half.uniqueKey().orElseThrow(), it.decision());
       case TransactionState.Nothing _ ->
           throw new IllegalStateException(
-              "the store says " + handle + " is held and does not know it");
+              "the store reports " + handle + " as held but has no record of it");
     };
   }
 
@@ -245,7 +249,8 @@ public final class JointTransactions {
     if (receipt.outcome(JointDecisions.HOLD_IN_ADD).result() == Outcome.Result.APPLIED) {
       return new Step.Answer<>(new Added(message.queue().queue(), false));
     }
-    // A delayed message of a forgotten transaction with the same key is remembered longer than it.
+    // An earlier transaction had the same key, and the store remembers its delayed message longer
+    // than the transaction itself.
     return new Step.Write<>(
         JointDecisions.remove(transaction, message.sequence()),
         _ -> {
@@ -255,12 +260,12 @@ public final class JointTransactions {
 
   /**
    * @param register empty unless the transaction is open
-   * @param placed of a commit that is repeated with names, the messages it was about
+   * @param placed for a repeated commit that names its messages, the messages that were committed
    */
   private record Facts(TransactionState known, JointRows.Register register, List<Placed> placed) {}
 
   private Facts look(DecisionRequest request) {
-    // The register first: its version proves that nothing was added since.
+    // Reads the register first, because its version proves that no message was added afterwards.
     JointRows.Register register = rows.read(request.handle());
     TransactionState known = reader.read(request.handle());
     boolean compared =
@@ -309,7 +314,9 @@ public final class JointTransactions {
         Decisions.said(request.decision().orElseThrow()), false, List.copyOf(placed));
   }
 
-  /** The same decision again; of a commit it is the same only if it names the same messages. */
+  /**
+   * Handles a request for a decided transaction. A commit counts as a repetition only if it names the same messages.
+   */
   private Step<Ended> repeated(DecisionRequest request, Decision recorded, List<Placed> placed) {
     if (request.decision().orElseThrow() != recorded) {
       return effects.conflict(request, recorded, new Ended.Conflict(Decisions.said(recorded)));
@@ -339,7 +346,9 @@ public final class JointTransactions {
             .toList());
   }
 
-  /** What stands for an undecided transaction of several messages, if this is one. */
+  /**
+   * Returns the anchor of an undecided multi-message transaction, or throws if the state is anything else.
+   */
   private static TransactionState.Open anchor(String id, TransactionState known) {
     if (known instanceof TransactionState.Open open && JointDecisions.isAnchor(open)) {
       return open;

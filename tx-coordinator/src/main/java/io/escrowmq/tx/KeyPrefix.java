@@ -6,17 +6,14 @@ import io.escrowmq.spi.storage.HoldId;
 import java.util.zip.CRC32C;
 
 /**
- * What all handles of a unique key begin with, 47 bits that follow from the key alone: the time at
- * which an official client made the key, and a checksum. So the holds of a key lie together in a
- * store and are found without looking at the others, and those of one moment lie together too:
- * stores keep what they look up and change by id in sorted files or trees, where neighbours cost a
- * fraction of what random places do. It is no secret: who knows the key may know it.
- *
- * @param bits not negative
+ * The common prefix of all handles of a unique key: 47 bits that depend only on the key, namely the time at which an official client generated the key, and a checksum. The holds of a key are therefore adjacent in a store and can be found without scanning others. Holds of the same moment are adjacent too, which is cheaper: stores keep their entries by id in sorted files or trees, where access to neighbors costs a fraction of random access. The prefix is not secret from anyone who knows the key.
+ * @param bits the prefix, which is not negative
  */
 record KeyPrefix(long bits) {
 
-  /** Bits of a handle's first number that do not come from the key. */
+  /**
+   * The number of bits in a handle's first number that do not depend on the key.
+   */
   private static final int REST_BITS = 16;
 
   private static final long REST_MASK = (1L << REST_BITS) - 1;
@@ -24,9 +21,7 @@ record KeyPrefix(long bits) {
   private static final int HEX = 16;
 
   /**
-   * Characters of a key made by an official client, with an address of 4 or of 16 bytes. At their
-   * end are 8 hexadecimal digits of milliseconds since the beginning of the month and 4 of a
-   * counter (source: Apache RocketMQ 5.x client, unique message id).
+   * The length of a key that an official client generated, with an address of 4 or of 16 bytes. The key ends with 8 hexadecimal digits of milliseconds since the beginning of the month and 4 digits of a counter (source: Apache RocketMQ 5.x client, unique message id).
    */
   private static final int SHORT_ID = 32;
 
@@ -34,38 +29,50 @@ record KeyPrefix(long bits) {
   private static final int TIME_FROM_END = 12;
   private static final int COUNTER_FROM_END = 4;
 
-  /** The prefix of a key, which may be one that was shortened for a hold's attributes. */
+  /**
+   * Returns the prefix of a key, which may already be shortened for a hold's attributes.
+   */
   static KeyPrefix of(String uniqueKey) {
     String key = HoldAttributes.shortened(uniqueKey);
     CRC32C sum = new CRC32C();
     sum.update(key.getBytes(UTF_8));
     long time = madeAt(key);
-    // What says nothing of a time lies anywhere.
+    // A key without a timestamp gets an arbitrary position.
     long begin = (time < 0 ? sum.getValue() : time) >>> 1;
     return new KeyPrefix(begin << SUM_BITS | sum.getValue() & (1L << SUM_BITS) - 1);
   }
 
-  /** Whether a key has the form of an id that official clients give to each message. */
+  /**
+   * Whether a key has the form of the ids that official clients assign to messages.
+   */
   static boolean isMadeByClient(String key) {
     return madeAt(key) >= 0;
   }
 
-  /** The first number of a handle: this, and the last bits of another number. */
+  /**
+   * Returns the first number of a handle: this prefix, followed by the low bits of the given number.
+   */
   long before(long rest) {
     return bits << REST_BITS | rest & REST_MASK;
   }
 
-  /** The greatest id below those with the prefix. */
+  /**
+   * Returns the greatest id below all ids with this prefix.
+   */
   HoldId predecessor() {
     return bits == 0 ? new HoldId(0, 0) : new HoldId((bits << REST_BITS) - 1, -1);
   }
 
-  /** True if a handle with the prefix has this id. */
+  /**
+   * Whether the id belongs to a handle with this prefix.
+   */
   boolean isOf(HoldId id) {
     return id.high() >>> REST_BITS == bits;
   }
 
-  /** 32 bits, or -1 if the key does not have the form of an official client's. */
+  /**
+   * Returns the key's 32-bit timestamp, or -1 if the key does not have the form of an official client's id.
+   */
   private static long madeAt(String key) {
     int length = key.length();
     if (length != SHORT_ID && length != LONG_ID) {

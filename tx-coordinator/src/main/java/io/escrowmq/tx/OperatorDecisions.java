@@ -21,26 +21,31 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decisions by people, each with a reason, and where the four-eyes rule is on by two of them. A
- * proposal is a row of the store, written in one batch with its audit record, and it takes a second
- * name to turn it into a decision; the decision itself goes through the coordinator like every
- * other. Blocks; throws {@link io.escrowmq.spi.storage.StorageException}. Thread-safe.
+ * Applies operators' decisions. Each needs a reason and, if the four-eyes rule is enabled, two operators. A proposal is a row of the store, written in one batch with its audit record, and a second operator must confirm it. The decision itself goes through the coordinator like any other. Blocks; throws {@link io.escrowmq.spi.storage.StorageException}. Thread-safe.
  */
 public final class OperatorDecisions {
 
-  /** Longest reason in characters. */
+  /**
+   * The maximum length of a reason, in characters.
+   */
   public static final int MAX_REASON = 500;
 
-  /** Longest name of an operator in characters. */
+  /**
+   * The maximum length of an operator's name, in characters.
+   */
   public static final int MAX_OPERATOR = 128;
 
-  /** Decisions that wait for a second operator, by hold id. */
+  /**
+   * The table of decisions that wait for a second operator, keyed by hold id.
+   */
   public static final String PROPOSALS_TABLE = "tx-proposals";
 
   private static final int MAX_TRIES = 5;
   private static final int MAX_LISTED = 1000;
 
-  /** Many decisions in a row must not each look at all proposals. */
+  /**
+   * Limits the cleanup after a decision, so that a series of decisions does not scan all proposals each time.
+   */
   private static final int MAX_SWEPT = 16;
 
   private final Storage storage;
@@ -61,14 +66,15 @@ public final class OperatorDecisions {
   }
 
   /**
-   * Whether one operator is enough.
-   *
-   * @param required true if it takes a second, different one
-   * @param window how long a proposal waits for the second one
+   * The configuration of the four-eyes rule.
+   * @param required true if a decision needs a second, different operator
+   * @param window how long a proposal waits for the second operator
    */
   public record FourEyes(boolean required, Duration window) {
 
-    /** One operator decides. */
+    /**
+     * A single operator decides.
+     */
     public static final FourEyes OFF = new FourEyes(false, Duration.ofMinutes(30));
 
     public FourEyes {
@@ -80,9 +86,8 @@ public final class OperatorDecisions {
 
   /**
    * Decides, proposes or confirms.
-   *
-   * @param operator who wants it; 1 to {@link #MAX_OPERATOR} characters
-   * @param reason why; 1 to {@link #MAX_REASON} characters, not blank
+   * @param operator the operator's name, 1 to {@link #MAX_OPERATOR} characters
+   * @param reason the reason, 1 to {@link #MAX_REASON} characters and not blank
    */
   public Verdict decide(Handle handle, Decision decision, String operator, String reason) {
     check(operator, reason);
@@ -95,7 +100,8 @@ public final class OperatorDecisions {
             loop.run(() -> look(handle), (known, _) -> vote(handle, decision, voter, known)));
     return switch (vote) {
       case Vote.Waiting it -> it.verdict();
-      // Decided or unknown: the coordinator tells, and notes a conflict; it can decide nothing.
+      // The transaction is decided or unknown. The coordinator reports that and records any
+      // conflict, but cannot decide anything.
       case Vote.Closed _ -> end(handle, decision, operator, reason);
       case Vote.Agreed it -> {
         Proposal proposal = it.row().proposal();
@@ -109,9 +115,8 @@ public final class OperatorDecisions {
   }
 
   /**
-   * Lets a parked transaction be asked about again. One operator is enough: nothing is decided.
-   *
-   * @return false if it is not parked now
+   * Resumes check-backs for a parked transaction. One operator is enough, because nothing is decided.
+   * @return false if the transaction is not parked
    */
   public boolean rearm(Handle handle, String operator, String reason) {
     check(operator, reason);
@@ -119,9 +124,8 @@ public final class OperatorDecisions {
   }
 
   /**
-   * Takes a proposal back, one's own or another's.
-   *
-   * @return false if there is none
+   * Withdraws a proposal of any operator.
+   * @return false if there is no proposal
    */
   public boolean withdraw(Handle handle, String operator, String reason) {
     check(operator, reason);
@@ -143,7 +147,9 @@ public final class OperatorDecisions {
         .applied();
   }
 
-  /** The proposal about the transaction that counts now. */
+  /**
+   * Returns the transaction's proposal, unless it has expired.
+   */
   public Optional<Proposal> proposal(Handle handle) {
     return storage
         .tables()
@@ -154,7 +160,7 @@ public final class OperatorDecisions {
   }
 
   /**
-   * All proposals that count now, at most 1000. What a producer decided meanwhile waits for nobody.
+   * Returns at most 1000 unexpired proposals. Proposals for transactions that were decided in the meantime are omitted.
    */
   public List<Proposal> proposals() {
     return rows().stream()
@@ -165,16 +171,24 @@ public final class OperatorDecisions {
         .toList();
   }
 
-  /** What comes of an operator's wish under the four-eyes rule. */
+  /**
+   * The result of an operator's request under the four-eyes rule.
+   */
   private sealed interface Vote {
 
-    /** Nothing is decided yet. */
+    /**
+     * The transaction is not decided yet.
+     */
     record Waiting(Verdict verdict) implements Vote {}
 
-    /** There is nothing to vote about. */
+    /**
+     * The transaction is already decided or unknown.
+     */
     record Closed() implements Vote {}
 
-    /** Two operators want the same. */
+    /**
+     * Two operators agree on the decision.
+     */
     record Agreed(ProposalRow row) implements Vote {}
   }
 
@@ -209,7 +223,8 @@ public final class OperatorDecisions {
     if (proposal.operator().equals(voter.identity())) {
       return new Step.Answer<>(new Vote.Waiting(new Verdict.SecondOperatorNeeded(proposal)));
     }
-    // Two names before the decision: whoever finds the row later sees that both agreed.
+    // Stores both names before deciding, so that a later reader of the row sees that both operators
+    // agreed.
     ProposalRow confirmed = new ProposalRow(proposal, voter.identity());
     return put(confirmed, known, open, voter, new Vote.Agreed(confirmed));
   }
@@ -221,7 +236,9 @@ public final class OperatorDecisions {
         handle.toString(), decision, voter.identity(), voter.reason(), nowMs, untilMs);
   }
 
-  /** Writes the row with its record, unless somebody else changed it or decided. */
+  /**
+   * Writes the row with its audit record, unless the row changed or the transaction was decided in the meantime.
+   */
   private Step<Vote> put(
       ProposalRow row, Known known, TransactionState.Open open, DecisionMaker voter, Vote vote) {
     Handle handle = Handle.parse(row.proposal().handle());
@@ -239,7 +256,7 @@ public final class OperatorDecisions {
                 ? new Step.Answer<>(vote)
                 : new Step.Again<>(
                     MAX_TRIES,
-                    "others decide about " + handle + " at the same time; look at it again"));
+                    "other operators are deciding " + handle + " at the same time; check its state and retry"));
   }
 
   private Verdict end(Handle handle, Decision decision, String operator, String reason) {
@@ -250,21 +267,25 @@ public final class OperatorDecisions {
                     handle, "", decision, DecisionMaker.operator(operator, reason)))));
   }
 
-  /** What the coordinator said to whoever did decide, as operators hear it. */
+  /**
+   * Converts the coordinator's result to the verdict that operators see.
+   */
   public static Verdict verdict(Ended ended) {
     return switch (ended) {
       case Ended.Decided it ->
           new Verdict.Decided(DecisionRequest.meant(it.decision()).orElseThrow(), it.repeated());
       case Ended.Conflict it ->
           new Verdict.Conflict(DecisionRequest.meant(it.recorded()).orElseThrow());
-      // Nothing is told about another group's transaction.
+      // Reveals nothing about another group's transaction.
       case Ended.NotFound _, Ended.WrongGroup _ -> new Verdict.NotFound();
       case Ended.StillOpen _ ->
-          throw new IllegalStateException("no answer to a decision: " + ended);
+          throw new IllegalStateException("unexpected result of a decision: " + ended);
     };
   }
 
-  /** Removes what was just decided, and some of what nobody confirmed in time. */
+  /**
+   * Deletes the proposal of the decided transaction, and some expired proposals.
+   */
   private void discardOutdated(Handle decided) {
     storage.tables().get(PROPOSALS_TABLE, key(decided)).ifPresent(this::discard);
     storage.tables().scan(PROPOSALS_TABLE, Bytes.EMPTY, Optional.empty(), MAX_SWEPT).stream()
@@ -312,7 +333,9 @@ public final class OperatorDecisions {
     return Decisions.rowKey(handle.holdId());
   }
 
-  /** Throws {@link IllegalArgumentException} for a name or a reason that cannot be on record. */
+  /**
+   * Throws {@link IllegalArgumentException} if the name or the reason is blank or too long for the audit record.
+   */
   public static void check(String operator, String reason) {
     if (operator.isBlank() || operator.length() > MAX_OPERATOR) {
       throw new IllegalArgumentException(

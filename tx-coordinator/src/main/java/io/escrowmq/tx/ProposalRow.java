@@ -8,17 +8,15 @@ import io.escrowmq.tx.audit.AuditTrail;
 import java.util.Map;
 
 /**
- * An operator's decision that waits for a second operator, as a row of the store.
- *
- * @param confirmedBy the second operator; empty as long as there is none
+ * The stored row of an operator's decision that waits for a second operator.
+ * @param confirmedBy the second operator; empty until the proposal is confirmed
  */
 record ProposalRow(Proposal proposal, String confirmedBy) {
 
   private static final long CLOCK_SKEW_MS = 60_000;
 
   /**
-   * Whether it counts no more. One of the future was made before the clock was put back: how old it
-   * is nobody knows.
+   * Whether the proposal has expired. A proposal dated in the future was made before the clock was set back; its age is unknown, so it counts as expired.
    */
   boolean expired(long nowMs) {
     return nowMs >= proposal.untilMs() || proposal.atMs() - nowMs > CLOCK_SKEW_MS;

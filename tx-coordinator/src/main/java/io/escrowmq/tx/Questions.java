@@ -28,9 +28,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks about one due transaction: reads its message, sends the question, and records the attempt
- * only if the question was written to a connection. {@link #visit} belongs to the scheduler's
- * thread; answers arrive on any.
+ * Sends the check-back for a due transaction: reads its message, sends the request, and records the attempt only if the request was written to a connection. {@link #visit} runs on the scheduler's thread; responses arrive on any thread.
  */
 final class Questions {
 
@@ -52,8 +50,8 @@ final class Questions {
   private long tickets;
 
   /**
-   * @param outdated told the handles whose attributes changed
-   * @param decider ends what is given up
+   * @param outdated notified of the handles whose attributes changed
+   * @param decider ends the transactions that the rules give up on
    */
   Questions(
       Storage storage,
@@ -69,21 +67,27 @@ final class Questions {
     this.correction = new CheckCorrection(storage, parts, outdated);
   }
 
-  /** What a visit did. */
+  /**
+   * The result of a visit.
+   */
   enum Visit {
-    /** Asked, parked, postponed, or under way already. */
+    /**
+     * The transaction was checked, parked or postponed, or an action is already in flight.
+     */
     HANDLED,
-    /** Nobody of the group is connected; it stays due. */
+    /**
+     * No member of the group is connected. The transaction stays due.
+     */
     NOBODY,
-    /** The group was asked enough for now; it stays due. */
+    /**
+     * The group's rate limit is reached. The transaction stays due.
+     */
     BACKLOG
   }
 
   /**
-   * Identity of what is under way for one transaction; a late answer of an abandoned question finds
-   * another ticket.
-   *
-   * @param recording true once it is for the store to answer
+   * Identifies the in-flight action of one transaction, so that the late result of an abandoned check-back finds a different ticket.
+   * @param recording true once the action waits for a write to the store
    */
   private record Ticket(long number, long sinceMs, boolean recording) {
     Ticket whileRecording() {
@@ -91,16 +95,16 @@ final class Questions {
     }
   }
 
-  /** What the clock that was put back needs. */
+  /**
+   * Returns the corrector for backward steps of the clock.
+   */
   CheckCorrection correction() {
     return correction;
   }
 
   /**
-   * What comes before the questions of a run.
-   *
-   * @return false if none may be asked yet: the clock was put back, and what was begun by the old
-   *     one has to end first
+   * Prepares a run.
+   * @return false if no check-back may be sent yet, because the clock was set back and the actions that began under the old clock must finish first
    */
   boolean begin(long nowMs) {
     abandonLate(nowMs);
@@ -111,25 +115,27 @@ final class Questions {
     return true;
   }
 
-  /** True if no more questions may be under way. */
+  /**
+   * Whether the limit of in-flight check-backs is reached.
+   */
   boolean full() {
     return inFlight.size() >= MAX_IN_FLIGHT;
   }
 
   /**
-   * Gives up waiting for channels that never came back; nothing is counted for them. A write is
-   * waited for however slow it is: until it is there the hold looks as if nobody had asked, and the
-   * same question would go out again, or the same transaction be parked twice.
+   * Abandons check-backs whose channel did not complete in time; no attempt is counted for them. A write is never abandoned, however slow: until it completes, the hold appears unchecked, so the same check-back would be sent again or the same transaction parked twice.
    */
   private void abandonLate(long nowMs) {
-    // A ticket of the future was begun before the clock was put back.
+    // A ticket dated in the future was issued before the clock was set back.
     inFlight
         .values()
         .removeIf(ticket ->
             !ticket.recording() && Math.abs(nowMs - ticket.sinceMs()) > IN_FLIGHT_TIMEOUT_MS);
   }
 
-  /** Completes when everything begun since the last call is over. */
+  /**
+   * Returns a future that completes when all actions started since the last call have finished.
+   */
   CompletableFuture<Void> takeRunning() {
     CompletableFuture<Void> all =
         CompletableFuture.allOf(running.toArray(new CompletableFuture<?>[0]));
@@ -138,15 +144,16 @@ final class Questions {
     return all;
   }
 
-  /** A producer answered that it does not know yet: it may be asked again. */
+  /**
+   * Records that a producer answered UNKNOWN, so the same producer may get the next check-back.
+   */
   void answeredUnknown(Handle handle) {
     answered.put(handle, true);
   }
 
   /**
-   * Does what the agenda has for groups that can be asked now.
-   *
-   * @return false if something of it must wait
+   * Processes the due entries of the per-group schedule for the groups that are reachable.
+   * @return false if some due entries must wait
    * @throws StorageException if the store as a whole cannot be read
    */
   boolean follow(long nowMs) {
@@ -175,7 +182,7 @@ final class Questions {
     try {
       entry = storage.escrow().get(handle.holdId()).map(HeldMessage::entry);
     } catch (StorageException.Corrupt e) {
-      // Reported when the walk comes to it, which knows its place.
+      // Reported when the scan, which knows the hold's position, reaches it.
       return;
     }
     if (entry.isEmpty() || entry.get().kind() != HoldKind.TRANSACTION) {
@@ -189,9 +196,8 @@ final class Questions {
   }
 
   /**
-   * Does what is due for the hold.
-   *
-   * @param entry as read a while ago; if it is no longer true, nothing happens
+   * Performs the action that is due for the hold.
+   * @param entry the entry as it was read earlier; nothing happens if it is stale
    * @throws StorageException if the store as a whole cannot be read
    */
   Visit visit(HoldEntry entry, long nowMs) {
@@ -204,8 +210,8 @@ final class Questions {
         case Decisions.CheckStep.Ask ask -> ask(entry, ask, nowMs);
       };
     } catch (StorageException.Corrupt | IllegalArgumentException | IllegalStateException e) {
-      // This transaction's own trouble must not delay the others.
-      parts.events().checkError("Transaction " + entry.id() + " could not be asked about", e);
+      // A problem with one transaction must not delay the others.
+      parts.events().checkError("Transaction " + entry.id() + " could not be checked", e);
       track(write(parts.decisions().postponed(entry, nowMs)));
       return Visit.HANDLED;
     }
@@ -233,15 +239,15 @@ final class Questions {
         });
   }
 
-  /** What is done about a hold while nothing else is under way for it. */
+  /**
+   * An action on a hold, which runs while no other action is in flight for that hold.
+   */
   private interface Action {
     CompletionStage<Void> begin(HeldMessage held, Ticket ticket);
   }
 
   /**
-   * Begins the action unless one is under way or the entry is stale: a page read while a question
-   * was being recorded would otherwise ask it twice. What failed at once is not begun again in the
-   * same run, where agenda and walk may both come to it.
+   * Starts the action unless one is in flight or the entry is stale. Otherwise, a page that was read while a check-back was being recorded would cause a duplicate check-back. An action that failed immediately is not started again in the same run, in which both the per-group schedule and the scan may reach the hold.
    */
   private Visit alone(Handle handle, HoldEntry entry, Ticket ticket, Action wanted) {
     if (begun.contains(handle) || inFlight.putIfAbsent(handle, ticket) != null) {
@@ -299,7 +305,7 @@ final class Questions {
         .exceptionally(e -> {
           parts
               .events()
-              .checkError("A question to group " + question.producerGroup() + " failed", e);
+              .checkError("A check-back to group " + question.producerGroup() + " failed", e);
           return new CheckChannel.Asked.NotWritten();
         })
         .thenCompose(result -> asked(ask, question, result, ticket, nowMs));
@@ -337,7 +343,8 @@ final class Questions {
       long nowMs) {
     parts.events().asked();
     if (!inFlight.replace(ask.handle(), ticket, ticket.whileRecording())) {
-      // Given up meanwhile; perhaps asked anew, under the same number.
+      // The check-back was abandoned in the meantime, and may have been sent again with the same
+      // attempt number.
       return CompletableFuture.completedFuture(null);
     }
     HoldAttributes next = ask.attributes().asked(clientId, nowMs);
@@ -346,7 +353,8 @@ final class Questions {
         .whenComplete((receipt, error) -> {
           outdated.accept(ask.handle());
           if (error != null) {
-            // Whether it is recorded is not known: then the same number may be asked twice.
+            // The write may or may not have succeeded, so the same attempt number may be sent
+            // twice.
             again(question, nowMs + RETRY_PAUSE_MS);
           } else if (receipt.applied()) {
             again(question, Decisions.wakeAtMs(batch));

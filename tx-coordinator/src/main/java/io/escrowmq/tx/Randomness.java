@@ -2,14 +2,20 @@ package io.escrowmq.tx;
 
 import java.security.SecureRandom;
 
-/** Where unpredictable bytes come from. Thread-safe. */
+/**
+ * A source of unpredictable bytes. Thread-safe.
+ */
 @FunctionalInterface
 public interface Randomness {
 
-  /** That many fresh random bytes. */
+  /**
+   * Returns the given number of new random bytes.
+   */
   byte[] bytes(int count);
 
-  /** The machine's cryptographic generator. */
+  /**
+   * Returns the platform's cryptographically secure generator.
+   */
   static Randomness system() {
     SecureRandom random = new SecureRandom();
     return count -> {

@@ -6,8 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A bounded memory by handle: when the younger half is full, the older half is forgotten. Only for
- * hints, because anything may be forgotten at any time. Thread-safe.
+ * A bounded cache by handle with two generations: when the young generation is full, the old one is dropped. Use it only for hints, because any entry may be evicted at any time. Thread-safe.
  */
 final class Recent<V> {
 
@@ -17,7 +16,7 @@ final class Recent<V> {
   private volatile ConcurrentHashMap<Handle, V> old = new ConcurrentHashMap<>();
 
   /**
-   * @param halfLimit at most about twice as many are remembered
+   * @param halfLimit the size of one generation; the cache holds at most about twice as many entries
    */
   Recent(int halfLimit) {
     this.halfLimit = halfLimit;

@@ -7,8 +7,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Where a listing is: a source and a position in it, as an opaque text for callers.
- *
+ * The position of a listing: a source and a position in that source. Callers see it as opaque text.
  * @param position empty at the beginning of the source
  */
 record RegisterCursor(Source source, String position) {
@@ -16,8 +15,7 @@ record RegisterCursor(Source source, String position) {
   static final RegisterCursor FIRST = new RegisterCursor(Source.PARKED, "");
 
   /**
-   * What is listed, one after the other. Those by word are looked through for a word of the
-   * messages' keys, the others for a unique key.
+   * The sources of a listing, in order. The {@code _BY_WORD} sources are searched for one of the messages' keys, the others for a unique key.
    */
   enum Source {
     PARKED,
@@ -50,7 +48,9 @@ record RegisterCursor(Source source, String position) {
     }
   }
 
-  /** The beginning of the next source; empty after the last. */
+  /**
+   * Returns the beginning of the next source; empty after the last source.
+   */
   Optional<RegisterCursor> nextSource() {
     return Arrays.stream(Source.values())
         .filter(later -> later.compareTo(source) > 0)

@@ -13,8 +13,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The key of the handles, made once per store and kept in it, so that handles survive restarts and
- * every server on the same store makes the same ones.
+ * The key from which handles are derived. It is generated once per store and kept in the store, so that handles survive restarts and are the same on every server of that store.
  */
 public final class ServerSecret {
 
@@ -26,8 +25,7 @@ public final class ServerSecret {
   private ServerSecret() {}
 
   /**
-   * A key for another purpose, which tells nothing about the secret. Blocks.
-   *
+   * Derives a key for another purpose, which reveals nothing about the secret. Blocks.
    * @return empty if the store never had a coordinator
    */
   public static Optional<byte[]> derived(Tables tables, String purpose) {
@@ -40,7 +38,7 @@ public final class ServerSecret {
       mac.init(new SecretKeySpec(secret, DERIVATION));
       return mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has " + DERIVATION, e);
+      throw new IllegalStateException("the Java runtime lacks " + DERIVATION, e);
     }
   }
 
@@ -48,7 +46,8 @@ public final class ServerSecret {
   public static byte[] load(Storage storage, Randomness random) {
     Optional<TableRow> row = storage.tables().get(TABLE, KEY);
     if (row.isEmpty()) {
-      // Another server may create it at the same moment: the precondition lets one win.
+      // Another server may create the secret concurrently. The precondition lets only one write
+      // win.
       storage
           .write(
               WriteBatch.of(

@@ -5,12 +5,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Stages that fail instead of being thrown at whoever asks for them. */
+/**
+ * Turns synchronous exceptions into failed stages.
+ */
 final class Stages {
 
   private Stages() {}
 
-  /** The stage, or a failed one if there is none because of an exception. */
+  /**
+   * Returns the action's stage, or a failed stage if the action throws.
+   */
   static <T> CompletionStage<T> guarded(Supplier<CompletionStage<T>> action) {
     try {
       return action.get();

@@ -33,11 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Holds messages, decides each exactly once, and asks producers about the ones nobody decided.
- * Thread-safe; {@link #prepare} and {@link #end} never block and may be called on event loops.
- * Their stages complete on an engine thread or a virtual thread (do not block there), exceptionally
- * with a {@link io.escrowmq.spi.storage.StorageException} if the store refused; after {@code
- * Unavailable} it is unknown whether it happened, and repeating the same call is always safe.
+ * Holds half messages, decides each exactly once, and sends check-backs to producers for undecided ones. Thread-safe; {@link #prepare} and {@link #end} never block and may be called on event loops. Their stages complete on an engine thread or a virtual thread (do not block there), and fail with a {@link io.escrowmq.spi.storage.StorageException} if the store rejected the write. After {@code Unavailable} the outcome is unknown, and retrying the same call is always safe.
  */
 public final class TransactionCoordinator implements AutoCloseable {
 
@@ -83,11 +79,9 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   /**
-   * A coordinator over the store. Creates the store's secret if it has none; blocks for that. Asks
-   * nothing until {@link #start()}.
-   *
-   * @param channel the way to producers; not called before {@link #start()} or {@link #runDue}
-   * @param listener hears what happened, see {@link TransactionEvent}
+   * Opens a coordinator on the store. Creates the store's secret if there is none, and blocks for that. No check-backs are sent until {@link #start()}.
+   * @param channel the channel to producers; not called before {@link #start()} or {@link #runDue}
+   * @param listener receives the events, see {@link TransactionEvent}
    */
   public static TransactionCoordinator open(
       Storage storage,
@@ -109,7 +103,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     return new TransactionCoordinator(storage, time, handles, parts, rules);
   }
 
-  /** Answers questions about transactions, open and decided. */
+  /**
+   * Returns the register, for queries about open and decided transactions.
+   */
   public TransactionRegister register() {
     return approvals.register();
   }
@@ -118,30 +114,38 @@ public final class TransactionCoordinator implements AutoCloseable {
     return new HeldContents(storage, handles);
   }
 
-  /** What groups and topics want otherwise than the cluster. */
+  /**
+   * Returns the rules with which groups and topics override those of the cluster.
+   */
   public RuleBook rules() {
     return rules;
   }
 
-  /** Starts asking about due transactions, those of earlier runs included. Call once. */
+  /**
+   * Starts sending check-backs for due transactions, including those from before a restart. Call once.
+   */
   public void start() {
     scheduler.start();
   }
 
-  /** Stops asking. Writes under way complete by themselves. Idempotent. */
+  /**
+   * Stops sending check-backs. Writes in progress complete on their own. Idempotent.
+   */
   @Override
   public void close() {
     scheduler.close();
   }
 
-  /** Holds a half message. Repeating the call for the same message finds the first hold. */
+  /**
+   * Holds a half message. A repeated call for the same message returns the first hold.
+   */
   public CompletionStage<HalfOutcome> prepare(HalfMessage half) {
     return Stages.guarded(() -> {
       Handle handle =
           half.uniqueKey().isEmpty()
               ? handles.fresh()
               : handles.of(half, half.uniqueKey().get(), 0);
-      // Nearly all are new, so this one is written before anything is read.
+      // Nearly all half messages are new, so the hold is written without reading first.
       Decisions.Held held = decisions.hold(half, handle, time.nowMs());
       return storage
           .write(held.batch())
@@ -158,7 +162,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     return joint;
   }
 
-  /** A producer's word about its half message: decides like {@link #end(DecisionRequest)}. */
+  /**
+   * Applies a producer's decision on its half message, like {@link #end(DecisionRequest)}.
+   */
   public CompletionStage<Ended> end(EndRequest request, Optional<Approval> approval) {
     TransactionHandle handle = request.handle();
     return handle.queueOffset() < 0 || handle.commitLogOffset() < 0
@@ -166,10 +172,13 @@ public final class TransactionCoordinator implements AutoCloseable {
         : end(DecisionRequest.of(request, approval));
   }
 
-  /** Ends a transaction, or says why not. Repeating the call never changes a decision. */
+  /**
+   * Ends a transaction, or reports why it cannot be ended. Repeating the call never changes a decision.
+   */
   public CompletionStage<Ended> end(DecisionRequest request) {
     return Stages.guarded(() -> {
-      // Whoever decides by hand knows the message by its keys: they become part of the record.
+      // An operator's decision bypasses the cache: operators identify a message by its keys, which
+      // must be read for the audit record.
       Optional<TransactionState.Open> hint =
           request.decider().kind() == DecisionMaker.Kind.OPERATOR
               ? Optional.empty()
@@ -202,9 +211,8 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   /**
-   * Lets a parked transaction be asked about again, with its attempts back at zero.
-   *
-   * @return false if it is not parked now
+   * Resumes check-backs for a parked transaction, and resets its attempts to zero.
+   * @return false if the transaction is not parked
    */
   public CompletionStage<Boolean> rearm(Handle handle, DecisionMaker decider) {
     return loop.run(
@@ -212,8 +220,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   /**
-   * The half message of a parked transaction, by the first number of its handle, which is the one
-   * that clients have in a message id. Reads the store: blocks.
+   * Returns the half message of a parked transaction by the first number of its handle, which is the number that clients have in a message id. Blocks to read the store.
    */
   public Optional<HeldMessage> parked(long a) {
     HoldId before = new HoldId(a, 0);
@@ -225,24 +232,23 @@ public final class TransactionCoordinator implements AutoCloseable {
         .filter(held -> held.entry().kind() == HoldKind.PARKED);
   }
 
-  /** A member of the producer group connected: its waiting transactions are asked about soon. */
+  /**
+   * Reports that a member of the producer group connected. The group's waiting transactions get check-backs soon.
+   */
   public void memberArrived(String producerGroup) {
     scheduler.memberArrived(producerGroup);
   }
 
   /**
-   * The wall clock was put back: questions that were planned by it before come as much earlier.
-   * Cheap; the work is done beside the questions.
+   * Reports that the wall clock was set back. Check-backs that were scheduled before are moved earlier by the same amount. The call is cheap, because the scheduler's thread does the work.
    */
   public void clockPutBack(ClockStep step) {
     scheduler.clockPutBack(step);
   }
 
   /**
-   * Asks about what is due at the time: what the coordinator's own thread does when started. For
-   * tests and simulations; never call it on a started coordinator.
-   *
-   * @return completes when every question of this run was asked and recorded, or failed
+   * Sends the check-backs that are due at the given time, as the coordinator's own thread does once it is started. For tests and simulations; never call it on a started coordinator.
+   * @return completes when every check-back of this run was sent and recorded, or has failed
    */
   public CompletionStage<Void> runDue(long nowMs) {
     return scheduler.runDue(nowMs).settled();
@@ -260,7 +266,9 @@ public final class TransactionCoordinator implements AutoCloseable {
         .sum();
   }
 
-  /** Gauges and counters of all that is held, by name. Reads the store: blocks. */
+  /**
+   * Returns the gauges and counters of all held messages, by name. Blocks to read the store.
+   */
   public Map<String, Long> statistics() {
     Map<HoldGroup, Long> counts = storage.escrow().counts();
     Map<String, Long> statistics = new HashMap<>();
@@ -273,7 +281,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     return statistics;
   }
 
-  /** True if there was a hold with the handle before, and it was not committed. */
+  /**
+   * Whether a hold with the handle already existed and was not committed.
+   */
   private static boolean isTaken(Outcome outcome) {
     return switch (outcome.result()) {
       case ALREADY_HELD, ALREADY_DISCARDED -> true;
@@ -292,7 +302,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     return new HalfOutcome.Prepared(held.handle(), held.open().queue());
   }
 
-  /** Where a repeated half message stands: the answer, or the handle to hold it under. */
+  /**
+   * The result of looking up a repeated half message: its outcome, or the handle under which to hold it.
+   */
   private record Place(Handle handle, Optional<HalfOutcome> outcome) {}
 
   private Place place(HalfMessage half, Handle first) {
@@ -384,7 +396,9 @@ public final class TransactionCoordinator implements AutoCloseable {
         });
   }
 
-  /** Of the first ones by id; 0 if none is open. */
+  /**
+   * Returns the age of the oldest open transaction among the first ones by id; 0 if none is open.
+   */
   private long oldestOpenMs() {
     long nowMs = time.nowMs();
     long oldestMs = 0;

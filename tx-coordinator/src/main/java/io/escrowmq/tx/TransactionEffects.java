@@ -8,7 +8,9 @@ import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.Handle;
 
-/** What follows when the store has a change of a transaction: agenda, figures and listeners. */
+/**
+ * Applies the side effects of a stored change to a transaction: updates the check-back schedule and the metrics, and notifies listeners.
+ */
 record TransactionEffects(TimeSource time, EventRelay events, Agenda agenda) {
 
   void held(Decisions.Held held) {
@@ -24,10 +26,8 @@ record TransactionEffects(TimeSource time, EventRelay events, Agenda agenda) {
   }
 
   /**
-   * A message was committed.
-   *
-   * @param visibleAtMs when its delivery time comes, milliseconds since the epoch; 0 if it is
-   *     visible now
+   * Reports that a message was committed.
+   * @param visibleAtMs the delivery time, in milliseconds since the epoch; 0 if the message is visible immediately
    */
   void committed(HoldId message, long visibleAtMs) {
     if (visibleAtMs > 0) {
@@ -35,13 +35,17 @@ record TransactionEffects(TimeSource time, EventRelay events, Agenda agenda) {
     }
   }
 
-  /** Questions about a parked one begin anew. */
+  /**
+   * Resumes check-backs for a parked transaction.
+   */
   void rearmed(Handle handle, HoldAttributes attributes, DecisionMaker decider) {
     agenda.add(attributes.producerGroup(), handle, time.nowMs());
     events.rearmed(handle, decider);
   }
 
-  /** T8: the recorded decision stays. The wish for another is on record before the answer. */
+  /**
+   * T8: keeps the recorded decision. The conflicting request is written to the audit trail before the response.
+   */
   <R> Step<R> conflict(DecisionRequest request, Decision recorded, R answer) {
     return new Step.Write<>(
         Decisions.conflict(request, recorded, time.nowMs()),

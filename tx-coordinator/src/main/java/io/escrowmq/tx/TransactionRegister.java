@@ -32,29 +32,32 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Answers questions about transactions, open and decided. Nothing is kept in memory: undecided ones
- * are read from the store's holds, decided ones from the audit trail. A page looks at a bounded
- * number of both, so an answer may have fewer entries than wanted, even none, and still not be the
- * last: only the absence of a cursor says so. A key is a unique key, found without a look at other
- * transactions, or a word of the messages' keys, for which the undecided ones are looked through.
- * Blocks. Thread-safe.
+ * Answers queries about open and decided transactions. Nothing is kept in memory: undecided transactions are read from the store's holds, and decided ones from the audit trail. Each page scans a bounded number of both, so it may have fewer entries than requested, or none, without being the last; only the absence of a cursor marks the end. The key of a query is either a unique key, which is found without scanning other transactions, or one of the messages' keys, for which the undecided transactions are searched. Blocks. Thread-safe.
  */
 public final class TransactionRegister {
 
-  /** Holds or audit records looked at for one page. */
+  /**
+   * The maximum number of holds or audit records that are scanned for one page.
+   */
   public static final int MAX_LOOKED_AT = 20_000;
 
-  /** Most entries or records of a page. */
+  /**
+   * The maximum number of entries or records in a page.
+   */
   public static final int MAX_LIMIT = 1000;
 
   private static final int SCAN_PAGE = 512;
 
-  /** Holds looked through for a word at once, and for one page. */
+  /**
+   * The number of holds that are searched for a message key in one call to the store, and the maximum for one page.
+   */
   private static final int SEARCH_PAGE = 10_000;
 
   private static final int MAX_SEARCHED = 10 * SEARCH_PAGE;
 
-  /** To read which messages belong to a transaction costs as much as so many holds. */
+  /**
+   * The cost of reading the members of a multi-message transaction, in scanned holds.
+   */
   private static final int JOINT_COST = 20;
 
   private static final Optional<RegisterCursor> ENDED = Optional.empty();
@@ -79,11 +82,8 @@ public final class TransactionRegister {
   }
 
   /**
-   * Lists transactions: parked ones first, then held ones, both in no order that means something,
-   * then decided ones, newest first.
-   *
-   * @throws IllegalArgumentException if the cursor is not one that this register gave, or the limit
-   *     is not 1 to {@link #MAX_LIMIT}
+   * Lists transactions: first parked ones, then held ones, both in no particular order, then decided ones, newest first.
+   * @throws IllegalArgumentException if the cursor was not issued by this register, or the limit is not 1 to {@link #MAX_LIMIT}
    */
   public Page list(Query query) {
     checkLimit(query.limit());
@@ -111,8 +111,7 @@ public final class TransactionRegister {
   }
 
   /**
-   * A transaction and what happened to it, without what is proposed about it; empty if the store
-   * knows nothing of it.
+   * Returns a transaction with its events but without its proposal; empty if the store has no record of it.
    */
   public Optional<Details> find(Handle handle) {
     String id = handle.toString();
@@ -150,8 +149,7 @@ public final class TransactionRegister {
   }
 
   /**
-   * The decision behind more conflicts than are shown. It was stored when the hold ended, unless
-   * the message had to wait for its time; then all that is older is looked through.
+   * Finds a decision that is older than the conflict records that are shown. The decision was stored when the hold ended, unless the message was delayed; in that case all older records are scanned.
    */
   private Optional<AuditEvent> older(Handle handle, Optional<Bytes> continuation) {
     if (continuation.isEmpty()) {
@@ -177,16 +175,15 @@ public final class TransactionRegister {
   }
 
   /**
-   * Audit records of a stretch of time.
-   *
-   * @throws IllegalArgumentException if the cursor is not one that this register gave, or the limit
-   *     is not 1 to {@link #MAX_LIMIT}
+   * Returns the audit records of a time range.
+   * @throws IllegalArgumentException if the cursor was not issued by this register, or the limit is not 1 to {@link #MAX_LIMIT}
    */
   public Trail events(TrailQuery query) {
     checkLimit(query.limit());
     long from = audit.offsetAt(query.fromMs());
     long end = query.toMs() == Long.MAX_VALUE ? audit.bounds().max() : audit.offsetAt(query.toMs());
-    // What was before the trail's first record is gone, unless the trail begins there by itself.
+    // Records before the first retained one have been deleted, unless the trail still starts at
+    // offset 0.
     boolean complete = from > audit.bounds().min() || audit.bounds().min() == 0;
     Optional<Long> cursor = query.cursor().map(text -> cursor(text).offset());
     AuditReader.Page page =
@@ -199,7 +196,9 @@ public final class TransactionRegister {
         page.next().map(next -> sealed(RegisterCursor.audit(next))));
   }
 
-  /** The offset of the message that a decision made visible; -1 if it is not known or not there. */
+  /**
+   * Returns the offset of the message that a decision made visible; -1 if it is unknown or the message is not visible.
+   */
   private long queueOffset(Handle handle) {
     HoldStatus status = storage.escrow().status(handle.holdId());
     return status.state() == HoldStatus.State.RELEASED ? status.queueOffset() : -1;
@@ -209,7 +208,9 @@ public final class TransactionRegister {
     return record -> query.events().isEmpty() || query.events().contains(record.event());
   }
 
-  /** One answer in the making. */
+  /**
+   * The state of a page that is being collected.
+   */
   private static final class Walk {
     final Query query;
     final List<TransactionEntry> found = new ArrayList<>();
@@ -232,13 +233,17 @@ public final class TransactionRegister {
       return TransactionRegister.wants(query, state);
     }
 
-    /** Not if the word is its own key, too: by that it was found before. */
+    /**
+     * False if the searched key is also the entry's unique key, by which it was already found.
+     */
     boolean isNew(TransactionEntry entry) {
       return query.key().filter(key -> sameKey(key, entry.key())).isEmpty();
     }
   }
 
-  /** Without a wish: what is open, or with a key everything. */
+  /**
+   * Whether the query selects the state. A query without states selects undecided transactions, or all if it has a key.
+   */
   private static boolean wants(Query query, State state) {
     return query.states().isEmpty()
         ? query.key().isPresent() || state == State.HELD || state == State.PARKED
@@ -271,9 +276,7 @@ public final class TransactionRegister {
   }
 
   /**
-   * Transactions with the key among the words of their messages' keys. Their holds are in no order
-   * that helps, so the store looks through them. An id that a client made is no such word, and
-   * where very many are undecided, neither is what was found as a unique key.
+   * Finds transactions that have the key among their messages' keys. The order of the holds does not help, so the store scans them. The search is skipped for a client-generated id and, if very many transactions are undecided, for a key that already matched as a unique key.
    */
   private Optional<RegisterCursor> byWord(Walk walk, HoldKind kind, RegisterCursor at) {
     Optional<String> word = walk.query.key().filter(key -> !KeyPrefix.isMadeByClient(key));
@@ -301,7 +304,9 @@ public final class TransactionRegister {
         > MAX_SEARCHED;
   }
 
-  /** What stands for a transaction, at the first of its messages that has the word. */
+  /**
+   * Returns the anchor of the member's transaction, but only for the first member that has the key.
+   */
   private Optional<HoldEntry> anchorOf(HoldEntry member, String word) {
     return JointDecisions.transactionOf(member.attributes())
         .filter(it -> contents.firstWith(it, word).filter(member.id()::equals).isPresent())
@@ -310,13 +315,13 @@ public final class TransactionRegister {
   }
 
   /**
-   * One page of holds; empty if there are no more. With a unique key only those whose handles may
-   * belong to it, which lie together.
+   * Scans one page of holds, and returns empty if there are no more. With a unique key, scans only the adjacent holds whose handles can belong to that key.
    */
   private Optional<RegisterCursor> held(Walk walk, HoldKind kind, RegisterCursor at) {
     Optional<KeyPrefix> prefix = walk.query.key().map(KeyPrefix::of);
     Optional<HoldId> after = at.hold().or(() -> prefix.map(KeyPrefix::predecessor));
-    // Whoever wants the first few need not wait for a long page.
+    // The first page is small, so that a caller that needs only a few entries does not wait for a
+    // long one.
     int size = prefix.isPresent() || walk.lookedAt == 0 ? KEY_PAGE : SCAN_PAGE;
     List<HoldEntry> page = storage.escrow().scan(kind, after, size);
     for (HoldEntry entry : page) {
@@ -370,7 +375,9 @@ public final class TransactionRegister {
         && query.topic().filter(it -> !isFor(walk, hold, it)).isEmpty();
   }
 
-  /** Whether one of its messages goes to the topic. */
+  /**
+   * Whether any message of the transaction goes to the topic.
+   */
   private boolean isFor(Walk walk, HoldEntry hold, String topic) {
     if (!hold.queue().equals(JointTransactions.QUEUE)) {
       return hold.queue().topic().equals(topic);
@@ -401,7 +408,9 @@ public final class TransactionRegister {
     return query.minAgeMs() <= 0 || time.nowMs() - heldAtMs >= query.minAgeMs();
   }
 
-  /** An undecided transaction; empty if it is decided and waits, or if it is something else. */
+  /**
+   * Returns the entry of an undecided transaction; empty for a committed delayed message or a hold of another feature.
+   */
   private static Optional<TransactionEntry> open(HoldEntry hold) {
     Optional<HoldAttributes> attributes = HoldAttributes.decode(hold.attributes());
     Optional<Handle> handle = Handle.of(hold.id());
@@ -451,7 +460,9 @@ public final class TransactionRegister {
                 decision == Decision.COMMIT ? queueOffset(Handle.parse(record.handle())) : -1)));
   }
 
-  /** What is left of a decided transaction whose audit record is gone. */
+  /**
+   * Returns the remaining information about a decided transaction whose audit record has been deleted.
+   */
   private Optional<TransactionEntry> forgotten(Handle handle) {
     HoldStatus status = storage.escrow().status(handle.holdId());
     return switch (status.state()) {

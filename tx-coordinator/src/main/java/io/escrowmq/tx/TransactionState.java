@@ -4,13 +4,14 @@ import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 
-/** What is known about a transaction: the facts that a decision is made from. */
+/**
+ * The known state of a transaction, from which a decision is made.
+ */
 sealed interface TransactionState {
 
   /**
-   * Undecided, parked or not.
-   *
-   * @param keys of the message, where it was read for this
+   * The transaction is undecided, whether parked or not.
+   * @param keys the message's keys, if the message was read
    */
   record Open(QueueId queue, HoldAttributes attributes, List<String> keys)
       implements TransactionState {
@@ -20,9 +21,13 @@ sealed interface TransactionState {
     }
   }
 
-  /** Decided, for ever. */
+  /**
+   * The transaction is decided, which is final.
+   */
   record Decided(Decision decision) implements TransactionState {}
 
-  /** Never held by a transaction, or forgotten. */
+  /**
+   * No transaction ever held the message, or the transaction is no longer retained.
+   */
   record Nothing() implements TransactionState {}
 }

@@ -7,9 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Runs what concerns one transaction one after the other, in the order it came; different
- * transactions do not wait for each other. It spares vain attempts and nothing else: the store's
- * preconditions are what makes decisions safe, also between servers. Thread-safe.
+ * Runs the actions of one transaction sequentially, in arrival order. Different transactions do not wait for each other. This only avoids futile attempts: decisions are safe because of the store's preconditions, also between servers. Thread-safe.
  */
 final class Turns {
 

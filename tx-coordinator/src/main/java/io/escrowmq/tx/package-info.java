@@ -1,13 +1,5 @@
 /**
- * The transaction coordinator: decides held messages exactly once and asks producers about the ones
- * nobody decided.
- *
- * <p>Start at {@link io.escrowmq.tx.TransactionCoordinator}. What is decided, and with which atomic
- * batch, is in the pure class {@code Decisions}; {@code DecisionLoop} looks, writes, and looks
- * again where somebody else was first. When producers are asked is in {@code CheckScheduler}. All
- * state is in the store: the attributes of a hold ({@code HoldAttributes}) and the terminal memory
- * of the engine. The coordinator knows no network; questions leave through {@link
- * io.escrowmq.tx.requests.CheckChannel}, which the broker implements.
+ * The transaction coordinator, which decides held messages exactly once and sends check-backs to producers for undecided ones. <p>Start at {@link io.escrowmq.tx.TransactionCoordinator}. The pure class {@code Decisions} determines each decision and its atomic batch. {@code DecisionLoop} reads, writes, and retries after a conflicting write. {@code CheckScheduler} determines when check-backs are sent. All state is in the store: the attributes of a hold ({@code HoldAttributes}) and the engine's terminal memory. The coordinator has no network code; check-backs leave through {@link io.escrowmq.tx.requests.CheckChannel}, which the broker implements.
  */
 @NullMarked
 package io.escrowmq.tx;

@@ -37,14 +37,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running broker over an open store. Thread-safe. Whoever starts it closes it, and closes the
- * store after that.
+ * A running broker on an open store. Thread-safe. The code that starts the broker must close it, and close the store afterwards.
  */
 public final class Broker implements BrokerServices, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
-  /** For what is done in the background to end; then, for what was told to stop. */
+  /**
+   * How long to wait for background tasks to finish, and how long to wait again after interrupting them.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final BrokerParts parts;
@@ -58,15 +59,16 @@ public final class Broker implements BrokerServices, AutoCloseable {
   }
 
   /**
-   * Loads topics and groups and begins to serve; blocks for the loading.
-   *
+   * Loads topics and groups, then starts serving requests. Blocks while loading.
    * @throws io.escrowmq.spi.storage.StorageException if the store cannot be read
    */
   public static Broker start(BrokerSettings settings, Storage storage, TimeSource time) {
     return start(settings, storage, time, new ThreadScheduler());
   }
 
-  /** The same with timers of the caller's choice, which the broker closes. */
+  /**
+   * Starts a broker with the given scheduler, which is closed together with the broker.
+   */
   public static Broker start(
       BrokerSettings settings, Storage storage, TimeSource time, Scheduler scheduler) {
     ExecutorService workers =
@@ -86,19 +88,21 @@ public final class Broker implements BrokerServices, AutoCloseable {
   }
 
   /**
-   * Ends them without waiting for ever: the store may never answer, or answer another server only.
+   * Shuts the workers down with a bounded wait, because the store may never respond, or may respond only to another server.
    */
   private static void end(ExecutorService workers) throws InterruptedException {
     workers.shutdown();
     if (!workers.awaitTermination(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
       int _ = workers.shutdownNow().size();
       if (!workers.awaitTermination(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("something that the broker did in the background hangs and is left to itself");
+        LOG.warn("a background task of the broker did not stop when interrupted; shutdown continues" + " without waiting for it");
       }
     }
   }
 
-  /** For tests: with threads and timers of the caller. */
+  /**
+   * Starts a broker with the caller's threads and timers. For tests.
+   */
   public static Broker start(
       BrokerSettings settings, Storage storage, Background background, AutoCloseable threads) {
     BrokerParts parts =
@@ -109,19 +113,17 @@ public final class Broker implements BrokerServices, AutoCloseable {
   }
 
   /**
-   * Says under which address clients reach this broker. It becomes part of routes and message ids.
-   *
-   * @param address resolved
+   * Sets the address at which clients reach this broker. The address becomes part of routes and message ids.
+   * @param address a resolved address
    */
   public void advertise(InetSocketAddress address) {
     parts.identity.updateAndGet(known -> known.at(resolved(address)));
   }
 
   /**
-   * Says under which address the clients of a protocol reach this broker. Routes for them tell it.
-   *
-   * @param protocol its id
-   * @param address resolved
+   * Sets the address at which the clients of one protocol reach this broker. Routes for that protocol contain this address.
+   * @param protocol the protocol's id
+   * @param address a resolved address
    */
   public void advertise(String protocol, InetSocketAddress address) {
     parts.identity.updateAndGet(known -> known.with(protocol, resolved(address)));
@@ -135,27 +137,25 @@ public final class Broker implements BrokerServices, AutoCloseable {
   }
 
   /**
-   * Makes serving depend on something outside, such as a lease: while it is false, sends, pulls,
-   * locks and decisions are refused as not serving. Asked by every request, so it must be quick.
+   * Makes serving depend on an external condition, such as a lease. While the condition is false, sends, pulls, locks and decisions are rejected as not serving. Every request evaluates the condition, so it must be fast.
    */
   public void serveWhile(BooleanSupplier condition) {
     parts.core.gate().serveWhile(condition);
   }
 
   /**
-   * Takes over a table in the store's own database in which applications leave messages. {@link
-   * #startMoving} begins to move them into queues. The broker closes the table.
-   *
-   * @param name for people
-   * @param topics to which its messages may go; rows for others are put aside
-   * @throws io.escrowmq.spi.storage.StorageException.Unavailable if an administrator has to do
-   *     something before the table can be used: the remedy says what
+   * Registers an intake table in the store's own database, into which applications insert messages. {@link #startMoving} starts moving those messages into queues. The broker closes the table.
+   * @param name the intake's display name
+   * @param topics the allowed destination topics; rows for other topics are set aside
+   * @throws io.escrowmq.spi.storage.StorageException.Unavailable if an administrator must act before the table can be used; the exception's remedy describes the action
    */
   public void moveFrom(String name, StoreIntake table, IntakeTopics topics) {
     intakes.add(name, table, topics);
   }
 
-  /** The same for a table in another database. */
+  /**
+   * Registers an intake table in an external database.
+   */
   public void moveFrom(String name, ForeignIntake table, IntakeTopics topics) {
     intakes.add(
         name,
@@ -163,17 +163,23 @@ public final class Broker implements BrokerServices, AutoCloseable {
         topics);
   }
 
-  /** The name by which other databases know this broker's store. */
+  /**
+   * Returns the name that identifies this broker's store in external databases.
+   */
   public String storeName() {
     return RelayedIntake.nameOf(parts.core.storage(), Randomness.system());
   }
 
-  /** Begins to move what applications left. Once, when clients can reach the broker. */
+  /**
+   * Starts moving rows from the intake tables into queues. Call once, when clients can reach the broker.
+   */
   public void startMoving() {
     intakes.start();
   }
 
-  /** What protocols for devices need beside the usual services. */
+  /**
+   * Returns the services that device protocols need in addition to {@link BrokerServices}.
+   */
   public DeviceServices devices() {
     return parts.devices.with(this);
   }
@@ -229,8 +235,7 @@ public final class Broker implements BrokerServices, AutoCloseable {
   }
 
   /**
-   * Gauges and counters by name (kebab-case, unit last), for metrics. Reads the store; what it does
-   * not give is left out.
+   * Returns gauges and counters for metrics, by name (kebab-case, unit last). Reads the store, and omits the values that the store fails to provide.
    */
   public Map<String, Long> statistics() {
     Map<String, Long> statistics = parts.statistics();
@@ -239,17 +244,17 @@ public final class Broker implements BrokerServices, AutoCloseable {
   }
 
   /**
-   * Refuses new requests, answers waiting pulls, and returns when everything accepted is stored or
-   * the time is over.
-   *
-   * @return true if everything accepted was stored in time
+   * Rejects new requests, completes waiting pulls, and returns when all accepted writes are stored or the timeout expires.
+   * @return true if all accepted writes were stored in time
    */
   public boolean drain(Duration atMost) {
     intakes.close();
     return parts.drain(atMost);
   }
 
-  /** Stops everything, writes what is only in memory. The store stays open. Idempotent. */
+  /**
+   * Stops the broker and flushes state that is only in memory. The store stays open. Idempotent.
+   */
   @Override
   public void close() {
     intakes.close();
@@ -257,7 +262,7 @@ public final class Broker implements BrokerServices, AutoCloseable {
       try {
         threads.close();
       } catch (Exception e) {
-        throw new IllegalStateException("the broker's threads do not end", e);
+        throw new IllegalStateException("failed to stop the broker's threads", e);
       }
     }
   }

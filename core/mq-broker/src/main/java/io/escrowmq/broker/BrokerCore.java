@@ -35,7 +35,9 @@ import io.escrowmq.tx.TransactionCoordinator;
 import io.escrowmq.tx.requests.TransactionEvent;
 import java.util.Map;
 
-/** What the features share. */
+/**
+ * The components that the broker's features share.
+ */
 record BrokerCore(
     BrokerSettings settings,
     Background background,
@@ -56,7 +58,9 @@ record BrokerCore(
     SessionDesk sessions,
     UnreadMessages unread) {
 
-  /** Loads what the store has; blocks. */
+  /**
+   * Creates the components and loads their state from the store. Blocks.
+   */
   static BrokerCore over(
       BrokerSettings settings, Storage storage, Background background, Randomness random) {
     TimeSource time = background.time();
@@ -156,7 +160,9 @@ record BrokerCore(
         });
   }
 
-  /** What can be told without the consuming side. */
+  /**
+   * Adds the statistics that do not depend on the consume path.
+   */
   void addTo(Map<String, Long> statistics) {
     counters.addTo(statistics);
     counters.flow.acknowledged().addTo(statistics);
@@ -171,12 +177,14 @@ record BrokerCore(
     try {
       statistics.putAll(coordinator.statistics());
     } catch (StorageException e) {
-      // The store's health tells why; the other figures are still worth something.
+      // The store's health check reports the cause, and the other statistics are still useful.
       counters.backgroundErrors.increment();
     }
   }
 
-  /** How old things in a store are; an engine that does not know is helped. */
+  /**
+   * Returns the engine's retention clock, or creates a clock if the engine has none.
+   */
   private static RetentionClock agesIn(Storage storage, TimeSource time) {
     return storage
         .maintenance()
@@ -184,7 +192,9 @@ record BrokerCore(
         .orElseGet(() -> new RetentionClock(time, 0, storage.tables(), storage::write));
   }
 
-  /** Forgets what is old; blocks. */
+  /**
+   * Deletes data whose retention has expired. Blocks.
+   */
   void retain(SagaEngine sagas) {
     if (storage.maintenance().clock().isEmpty()) {
       ages.look();
@@ -192,7 +202,7 @@ record BrokerCore(
         return;
       }
     }
-    // First what topics let go, so that the store may free its room in the same round.
+    // Topic retention runs first, so that the store can reclaim the freed space in the same pass.
     new TopicRetention(storage, topics, ages, unread).run();
     storage.maintenance().retain();
     new ResendRetention(storage).run();

@@ -64,7 +64,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The broker's parts, put together once. */
+/**
+ * Creates and wires the broker's components, once.
+ */
 final class BrokerParts {
 
   private static final Logger LOG = LoggerFactory.getLogger(BrokerParts.class);
@@ -87,7 +89,9 @@ final class BrokerParts {
   /** Null once the broker is closed. */
   private final AtomicReference<@Nullable Registration> arrivals = new AtomicReference<>(() -> {});
 
-  /** What applications have the broker do beyond messages. */
+  /**
+   * The engines that run sagas and stream applications.
+   */
   record Engines(SagaEngine sagas, StreamEngine streams) {}
 
   BrokerParts(BrokerCore core) {
@@ -263,7 +267,7 @@ final class BrokerParts {
     engines.sagas().start();
     BrokerSettings settings = core.settings();
     housekeeping.every(
-        settings.timings().memberScan().toMillis(), "looking for silent clients", this::expire);
+        settings.timings().memberScan().toMillis(), "expiring inactive clients", this::expire);
     housekeeping.every(Rates.SAMPLE_MS, "sampling the counters", this::sample);
     housekeeping.every(
         settings.timings().retention().toMillis(),
@@ -293,7 +297,9 @@ final class BrokerParts {
     return all;
   }
 
-  /** What moves rows of applications' databases into queues; has nothing to do yet. */
+  /**
+   * Creates the component that moves rows from intake tables into queues. No table is registered yet.
+   */
   Intakes intakes(Ids ids) {
     TimeSource time = core.background().time();
     Encoder encoder = new Encoder(identity::get);
@@ -334,7 +340,9 @@ final class BrokerParts {
     return !core.gate().busy();
   }
 
-  /** True for the call that closed it. */
+  /**
+   * Returns true if this call closed the broker, or false if the broker was already closed.
+   */
   boolean close() {
     Registration listening = arrivals.getAndSet(null);
     if (listening == null) {
@@ -345,7 +353,7 @@ final class BrokerParts {
     housekeeping.close();
     core.clock().close();
     core.delivery().close();
-    // From here on there may be something to wait for.
+    // The remaining steps may block.
     core.coordinator().close();
     core.checks().close();
     core.offsets().close();

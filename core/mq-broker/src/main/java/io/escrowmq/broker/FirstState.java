@@ -9,9 +9,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 
 /**
- * What a broker finds when it opens a store that was filled without it: the rows of topics, groups
- * and consumer offsets, as mutations for whoever fills the store. Never for the store of a running
- * broker, which keeps these in memory too.
+ * Builds the table rows for topics, groups and consumer offsets as mutations, for tools that populate a store before a broker opens it. Must not be used on the store of a running broker, which also keeps this state in memory.
  */
 public final class FirstState {
 
@@ -22,9 +20,8 @@ public final class FirstState {
   }
 
   /**
-   * A group's row; its retry topic is another.
-   *
-   * @param createdMs time of creation, milliseconds since the epoch
+   * Returns the row of a consumer group. The group's retry topic needs a separate row.
+   * @param createdMs the creation time, in milliseconds since the epoch
    */
   public static Mutation.Put group(GroupConfig group, long createdMs) {
     return new Mutation.Put(
@@ -32,9 +29,8 @@ public final class FirstState {
   }
 
   /**
-   * A consumer offset's row.
-   *
-   * @param offset the next one that the group wants
+   * Returns the row of a consumer offset.
+   * @param offset the next offset that the group will consume
    */
   public static Mutation.Put offset(String group, QueueId queue, long offset) {
     return OffsetTable.putOf(group, queue, offset);

@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What has to be done from time to time: silent clients, old messages. */
+/**
+ * Runs periodic background tasks, such as expiring inactive clients and deleting old messages.
+ */
 final class Housekeeping implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
@@ -26,7 +28,9 @@ final class Housekeeping implements AutoCloseable {
     closed = true;
   }
 
-  /** Does it again and again; what fails is tried the next time. May block. */
+  /**
+   * Runs the task periodically. A failed task runs again in the next period. The task may block.
+   */
   void every(long periodMs, String what, Runnable task) {
     next(periodMs, what, task, new AtomicBoolean());
   }
@@ -47,7 +51,7 @@ final class Housekeeping implements AutoCloseable {
     try {
       task.run();
       if (failing.compareAndSet(true, false)) {
-        LOG.info("{} works again", what);
+        LOG.info("{} succeeded again", what);
       }
     } catch (RuntimeException e) {
       counters.backgroundErrors.increment();

@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where the clients of each protocol reach a broker, for the other servers on a shared store: one
- * row with a line {@code protocol=host:port} for each, after a first line with the broker's own
- * address. Blocking.
+ * Stores a broker's address for each protocol, for the other servers on a shared store. The single row has a first line with the broker's own address, followed by one {@code protocol=host:port} line per protocol. Blocking.
  */
 public final class StoredAddresses {
 
@@ -25,7 +23,9 @@ public final class StoredAddresses {
 
   private StoredAddresses() {}
 
-  /** Leaves word of this broker's addresses, if they changed. */
+  /**
+   * Stores this broker's addresses if they have changed.
+   */
   public static void write(Storage storage, BrokerIdentity broker) {
     StringBuilder text = new StringBuilder(text(broker.address()));
     broker.addresses().entrySet().stream()
@@ -40,10 +40,9 @@ public final class StoredAddresses {
   }
 
   /**
-   * What was left.
-   *
-   * @param tables rows of the broker
-   * @param address where it is; what was left by a server that had it elsewhere does not count
+   * Returns the stored addresses by protocol.
+   * @param tables the broker's tables
+   * @param address the broker's current address; a row written by a server that ran the broker at another address is ignored
    */
   public static Map<String, InetSocketAddress> read(Tables tables, InetSocketAddress address) {
     Map<String, InetSocketAddress> addresses = new HashMap<>();
@@ -60,17 +59,23 @@ public final class StoredAddresses {
     return addresses;
   }
 
-  /** The broker's own address when it was opened last; empty if it never was. */
+  /**
+   * Returns the broker's own address at the time it was last opened, or empty if it has never been opened.
+   */
   public static Optional<InetSocketAddress> last(Tables tables) {
     return tables.get(TABLE, KEY).map(row -> parse(row.value().asUtf8().split("\n", 2)[0]));
   }
 
-  /** The address as {@code host:port}. */
+  /**
+   * Formats the address as {@code host:port}.
+   */
   public static String text(InetSocketAddress address) {
     return address.getHostString() + ":" + address.getPort();
   }
 
-  /** What {@link #text} gave, resolved. */
+  /**
+   * Parses and resolves an address formatted by {@link #text}.
+   */
   public static InetSocketAddress parse(String text) {
     int colon = text.lastIndexOf(':');
     return new InetSocketAddress(

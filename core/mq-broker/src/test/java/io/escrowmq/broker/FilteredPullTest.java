@@ -153,14 +153,13 @@ final class FilteredPullTest {
         fixture.pull(pull(Optional.empty(), 3, 15_000, 2)).toCompletableFuture();
     beat(new Subscription("orders", Subscription.SQL92, "a =", 3));
     fixture.send("orders", "wakes it");
-    assertThat(refusal(() -> get(refused))).contains("wrong at column 4");
+    assertThat(refusal(() -> get(refused))).contains("invalid at column 4");
   }
 
   @Test
   void saysWhatIsWrongWithAnExpression() {
     String wrong =
-        "the SQL92 filter of topic orders is wrong at column 5, near \"a > AND b\": a value is"
-            + " missing before AND. There must be";
+        "the SQL92 filter of topic orders is invalid at column 5, near \"a > AND b\": a" + " value is missing before AND. Write a property name";
     assertThat(refusal(() -> get(fixture.pull(sql("a > AND b", 0, 0))))).startsWith(wrong);
 
     Subscription bad = new Subscription("orders", Subscription.SQL92, "a > AND b", 1);
@@ -176,10 +175,10 @@ final class FilteredPullTest {
     Subscription byClass =
         new Subscription("orders", Subscription.CLASS_FILTER, "com.example.Filter", 1);
     assertThat(refusal(() -> get(fixture.pull(pull(Optional.of(byClass), 0, 0, 1)))))
-        .startsWith("a filter class for topic orders is refused");
+        .startsWith("a filter class for topic orders is rejected");
     beat(byClass);
     assertThat(refusal(() -> get(fixture.pull(bySubscription(1)))))
-        .startsWith("a filter class for topic orders is refused");
+        .startsWith("a filter class for topic orders is rejected");
   }
 
   /** The client subscribes to its retry topic by tag, to everything (Apache RocketMQ 5.x too). */

@@ -325,7 +325,7 @@ final class SagaTest {
     assertThatThrownBy(() -> start("t-1"))
         .hasMessageContaining("topic hotel does not accept messages");
     assertThatThrownBy(() -> fixture.send(SagaDesk.TOPIC, "hello"))
-        .hasMessageContaining("is no JSON");
+        .hasMessageContaining("is not valid JSON");
     assertThatThrownBy(() ->
             fixture.send(
                 SagaDesk.TOPIC, startOf("k", "{\"name\":\"EMQ_SYS_TX_AUDIT\",\"command\":1}")))

@@ -325,11 +325,11 @@ final class StreamsTest {
   @Test
   void whoHidesItsGrowthIsFoundOutAndThenEveryRowIsLookedUp() {
     TaskRow row = taken("app", PARTITION);
-    refused("other than it is", () -> send(commit("app", row, rows(0, 200, 9, 9))));
+    refused("wrong previous size", () -> send(commit("app", row, rows(0, 200, 9, 9))));
     List<Commit.Change> mostlyTrue =
         Stream.concat(newRows(0, 99, 0).stream(), rows(99, 100, 5_000, 5_000).stream()).toList();
     IntStream.range(0, 5)
-        .forEach(_ -> refused("other than it is", () -> send(commit("app", row, mostlyTrue))));
+        .forEach(_ -> refused("wrong previous size", () -> send(commit("app", row, mostlyTrue))));
     assertThat(state("app")).isEmpty();
   }
 
@@ -400,7 +400,7 @@ final class StreamsTest {
     TaskRow row = taken("app", PARTITION);
     send(commit("app", row, newRows(0, 3, 1), handedOver, result("out", "", "stays")));
     assertThat(desk().find("app").orElseThrow().backlogs()).containsOnlyKeys(TaskName.partition(1));
-    refused("application app runs: one", () -> desk().reset("app"));
+    refused("application app is still running: one", () -> desk().reset("app"));
     connection.close();
     fixture.broker.groups().connectionClosed(connection);
 
@@ -470,7 +470,7 @@ final class StreamsTest {
     BrokerFixture.get(
         fixture.storage.write(
             WriteBatch.of(new Mutation.Delete("stream-tasks", Bytes.utf8("app/in@0")))));
-    refused("the row of task in@0 of application app is gone", () -> taken("app", SOURCE));
+    refused("the row of task in@0 of application app is missing", () -> taken("app", SOURCE));
   }
 
   @Test

@@ -7,14 +7,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A step of a close. It runs beside its caller, who goes on without it if it takes too long: what
- * hangs must not keep what comes next.
+ * One step of a shutdown. The step runs on its own thread, so that the caller can continue after a timeout and a hung step does not block the following steps.
  */
 final class ClosingStep {
 
   private static final Logger log = LoggerFactory.getLogger(ClosingStep.class);
 
-  /** Enough of a stack to see what a thread waits for, and for whom. */
+  /**
+   * Enough stack frames to show where a thread is blocked.
+   */
   private static final int SHOWN_FRAMES = 6;
 
   private final String name;
@@ -39,7 +40,9 @@ final class ClosingStep {
     return new ClosingStep(name, action);
   }
 
-  /** True if it ends in time; else the log says where it stands. */
+  /**
+   * Waits for the step. On a timeout, logs the step's stack trace and returns false.
+   */
   boolean await(Duration atMost) {
     try {
       if (thread.join(atMost)) {
@@ -50,7 +53,7 @@ final class ClosingStep {
       return false;
     }
     log.warn(
-        "{} has not ended within {} ms and is left to itself. It is in {}",
+        "{} has not ended within {} ms; continuing without it. It is blocked in {}",
         name,
         atMost.toMillis(),
         Arrays.stream(thread.getStackTrace())

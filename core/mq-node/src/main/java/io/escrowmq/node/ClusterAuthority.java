@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Who may log in at the listener that only says where topics are: the administrator of the settings
- * and the users of the brokers that this server serves. Users are kept by each broker.
+ * Authenticates callers on the name server listener. Accepts the administrator from the settings and the users of the brokers that this server serves. Each broker stores its own users.
  */
 final class ClusterAuthority implements Authority {
 

@@ -21,8 +21,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The door of the listener that only says where topics are: everything that belongs to one broker
- * is refused with the address of those who do it.
+ * The services behind a cluster's name server listener. Route lookups are answered; broker-specific requests are rejected with the addresses of the brokers.
  */
 final class ClusterDoor implements BrokerServices, TopicServices {
 
@@ -31,7 +30,9 @@ final class ClusterDoor implements BrokerServices, TopicServices {
   private final NameServerOnly nameServer;
   private final Authority authority;
 
-  /** With what is served here: whoever may log in there may log in here. */
+  /**
+   * Creates the services. The users of the locally served brokers may also log in here.
+   */
   ClusterDoor(
       Supplier<BrokerIdentity> identity,
       ClusterRoutes routes,

@@ -30,23 +30,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where topics are in the whole cluster: as each shard's broker says if it is here, or else its
- * rows. Answers are at most a second old, older only while the store does not answer. Thread-safe.
+ * The topic routes of the whole cluster. For each shard, the route comes from the broker if the shard is served locally, and otherwise from the shard's rows. Results are at most one second old, unless the store is not responding. Thread-safe.
  */
 final class ClusterRoutes implements Routes {
 
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MOST_REMEMBERED = 10_000;
 
-  /** Less than clients wait for an answer. */
+  /**
+   * Shorter than the request timeout of clients.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** Members have heard of each other by then. */
+  /**
+   * The time after startup by which the members have contacted each other.
+   */
   private static final long YOUNG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** A copy on a busy machine is behind for a moment now and then. */
+  /**
+   * Tolerates the brief lag of a replica on a busy machine.
+   */
   private static final long MOST_BEHIND_MS = 2_000;
 
   private final ClusterSettings settings;
@@ -59,13 +64,19 @@ final class ClusterRoutes implements Routes {
   private final long beganNanos;
   private final Map<Integer, Served> served = new ConcurrentHashMap<>();
 
-  /** A broker elsewhere, while its shard's lease and address are these. */
+  /**
+   * A broker on another server. Valid while the shard's lease and address are unchanged.
+   */
   private record Served(ShardState shard, BrokerIdentity broker) {}
 
-  /** What was found out, and when. */
+  /**
+   * The routes of a topic, with the shard states and the time of the lookup.
+   */
   private record Known(List<Route> routes, List<ShardState> shards, long atNanos) {}
 
-  /** {@code local} has the node of a shard that is served here. */
+  /**
+   * Creates the routes. {@code local} returns the node of a locally served shard.
+   */
   ClusterRoutes(
       ClusterSettings settings,
       SharedStore store,
@@ -80,14 +91,15 @@ final class ClusterRoutes implements Routes {
     this.local = local;
   }
 
-  /** Who has which shard, as last heard. */
+  /**
+   * Returns the last known owner of each shard.
+   */
   List<ShardState> shards() {
     return view.get().shards();
   }
 
   /**
-   * Waits a moment for what is not known yet. Clients remember an answer for 30 s, so a refusal is
-   * better than a part of the route, or the word that there is no such topic.
+   * Waits briefly if the route is not available yet. Clients cache a response for 30 s, so an error is better than a partial route or a false report that the topic does not exist.
    */
   @Override
   public List<Route> of(String topic) {
@@ -110,7 +122,7 @@ final class ClusterRoutes implements Routes {
         if (time.nanos() - askedNanos > PATIENCE_NANOS) {
           throw new BrokerException(
               ErrorCode.NOT_SERVING,
-              "where topic " + topic + " is cannot be said now: " + e.getMessage(),
+              "the route of topic " + topic + " is not available yet: " + e.getMessage(),
               e.remedy(),
               e);
         }
@@ -125,7 +137,7 @@ final class ClusterRoutes implements Routes {
 
   private List<Route> remember(String topic, Known now) {
     if (known.size() >= MOST_REMEMBERED) {
-      known.clear(); // clients may ask for any name
+      known.clear(); // clients may query arbitrary names
     }
     if (!now.routes().isEmpty()) {
       known.put(topic, now);
@@ -138,14 +150,18 @@ final class ClusterRoutes implements Routes {
     return store.register().isCutOff() || !view.get().trouble().isEmpty();
   }
 
-  /** One that moves is where it was last: whoever knocks there in vain tries another one. */
+  /**
+   * A broker that is moving is listed at its last address; a client that cannot connect there tries another broker.
+   */
   @Override
   public List<BrokerIdentity> brokers() {
     return Failures.translate(
         () -> shards().stream().flatMap(shard -> broker(shard).stream()).toList());
   }
 
-  /** Every topic that somebody created on any shard, one answer for each name. */
+  /**
+   * Returns every topic that exists on any shard, one entry per name.
+   */
   @Override
   public List<TopicConfig> topics() {
     return Failures.translate(this::allTopics);
@@ -168,12 +184,11 @@ final class ClusterRoutes implements Routes {
         ErrorCode.ILLEGAL_OPERATION,
         "a broker of this cluster is a shard that moves between servers; it is not taken out of"
             + " the routes of senders",
-        "Stop the server that is to be left alone: others take over its shards.");
+        "Stop the server that should receive no messages: other servers take over its shards.");
   }
 
   /**
-   * On all shards, also those that nobody serves at the moment: a topic that lost queues for a
-   * while would give consumers others, and messages with an order another place.
+   * Looks on all shards, including those that are currently not served. If a topic temporarily lost queues, consumers would rebalance and ordered messages would move to other queues.
    */
   private List<Route> find(String topic, List<ShardState> all) {
     List<Route> found = new ArrayList<>();
@@ -190,7 +205,9 @@ final class ClusterRoutes implements Routes {
     return List.copyOf(found);
   }
 
-  /** How a consumer group is configured, by the first broker that knows it. */
+  /**
+   * Returns a consumer group's configuration from the first broker that has the group.
+   */
   Optional<GroupConfig> group(String name) {
     return Failures.translate(
         () -> shards().stream().flatMap(shard -> group(shard, name).stream()).findFirst());
@@ -205,10 +222,12 @@ final class ClusterRoutes implements Routes {
 
   private static StorageException notYet(String why) {
     return new StorageException.Unavailable(
-        StorageException.Kind.RETRIABLE, why, "Ask again in a moment, or ask another name server.");
+        StorageException.Kind.RETRIABLE, why, "Retry in a moment, or query another name server.");
   }
 
-  /** Whether rows may lack what was written long ago, as those of a member that was away. */
+  /**
+   * Whether the local replica may lack old writes, for example after the member was offline.
+   */
   private boolean isOutdated(int shard) {
     return store.replicas().stream()
         .filter(copies -> copies.shard() == shard)
@@ -222,12 +241,14 @@ final class ClusterRoutes implements Routes {
       case LEADER -> false;
       case FOLLOWER -> copy.behindMs() > MOST_BEHIND_MS;
       case JOINING -> true;
-      // Nobody writes while nobody leads, but this server may have been away before.
+      // There are no writes without a leader, but this server may have been offline before.
       case UNKNOWN -> time.nanos() - beganNanos < YOUNG_NANOS;
     };
   }
 
-  /** Where a shard's broker is, or was last; empty if there never was one. */
+  /**
+   * Returns a shard's broker at its current or last address; empty if the shard was never served.
+   */
   private Optional<BrokerIdentity> broker(ShardState shard) {
     EscrowNode node = local.apply(shard.shard());
     if (node != null) {

@@ -4,12 +4,11 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What makes a server one of several on a shared store.
- *
- * @param shards parts of the store, at least 1: as many brokers as clients see
- * @param serverName of this process; another process must never have the same
- * @param lease how long a shard stays with a server that is not heard of any more
- * @param front options by protocol id for the listener that only answers where topics are
+ * The settings of a server that shares a store with other servers.
+ * @param shards the number of shards, at least 1; clients see one broker per shard
+ * @param serverName the name of this process, which no other process may ever use
+ * @param lease how long an unresponsive server keeps its shards
+ * @param front the options of the name server listener, by protocol id
  */
 public record ClusterSettings(
     int shards,
@@ -28,10 +27,14 @@ public record ClusterSettings(
     front = Map.copyOf(front);
   }
 
-  /** Says how the node of a shard is set up. */
+  /**
+   * Provides the settings of each shard's node.
+   */
   @FunctionalInterface
   public interface ShardNodes {
-    /** The settings of a shard's node; {@code anyPort} if its usual port turned out to be taken. */
+    /**
+     * Returns the settings of a shard's node. {@code anyPort} is true if the regular port was found to be in use.
+     */
     NodeSettings of(int shard, boolean anyPort);
   }
 }

@@ -18,9 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Settings that shape a shard's broker, whichever server serves it. One that opens a shard compares
- * its own with those of the server before, which left them in a row, and leaves its own: else a
- * broker would keep messages for another time, or ask nobody who he is, only because it moved.
+ * Checks the settings that must be the same on every server that may serve a shard. A server that opens a shard compares its settings with those that the previous server stored in a row, and then stores its own. Otherwise a broker's retention or authentication could change silently when the shard moves.
  */
 final class CommonSettings {
 
@@ -37,15 +35,16 @@ final class CommonSettings {
   private final String server;
   private final Predicate<String> isThere;
 
-  /** {@code isThere} says whether a server of that name runs now. */
+  /**
+   * Creates the check. {@code isThere} tests whether the named server is running.
+   */
   CommonSettings(String server, Predicate<String> isThere) {
     this.server = server;
     this.isThere = isThere;
   }
 
   /**
-   * Compares, and leaves word for the next server. Blocks. Throws if the shard would become another
-   * broker, or open to everybody, while the server that had it before still runs.
+   * Compares the settings and stores this server's settings for the next owner. Blocks. Throws if the shard would change its identity or lose a security setting while the previous server is still running.
    */
   void agree(int shard, Storage storage, NodeSettings node) {
     SortedMap<String, String> here = of(node, shard);
@@ -84,13 +83,14 @@ final class CommonSettings {
           null);
     }
     log.warn(
-        "{}, which served shard {} before. From now on this server's counts there: set the same on"
-            + " all servers",
+        "{}, which served shard {} before. This server's value applies from now on: set the" + " same on all servers",
         what,
         shard);
   }
 
-  /** By the name that operators know. */
+  /**
+   * Returns the compared settings, keyed by the names that operators use.
+   */
   private static SortedMap<String, String> of(NodeSettings node, int shard) {
     BrokerSettings broker = node.broker();
     StorageSettings storage = node.storage();

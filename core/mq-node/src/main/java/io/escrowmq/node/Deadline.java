@@ -5,10 +5,14 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The moment at which a close stops being patient. */
+/**
+ * The deadline of a graceful shutdown.
+ */
 final class Deadline {
 
-  /** Extra time for a step that was told to stop at the deadline to notice. */
+  /**
+   * Extra time for a step to notice that the deadline has passed.
+   */
   static final Duration SLACK = Duration.ofSeconds(2);
 
   private final TimeSource time;
@@ -29,12 +33,16 @@ final class Deadline {
     }
   }
 
-  /** What is left, at least zero. */
+  /**
+   * Returns the remaining time, at least zero.
+   */
   Duration remaining() {
     return Duration.ofNanos(Math.max(0, endNanos - time.nanos()));
   }
 
-  /** How long to wait for a step that was told what remains. */
+  /**
+   * Returns how long to wait for a step that was given the remaining time.
+   */
   Duration patience() {
     return remaining().plus(SLACK);
   }

@@ -8,7 +8,9 @@ import io.escrowmq.tx.ServerSecret;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** The first shard, which is the broker of devices, as every server of a cluster sees it. */
+/**
+ * The device broker, which is the first shard, as seen from any server of a cluster.
+ */
 record DeviceShard(ClusterRoutes routes, SharedStore store, ClusterSettings settings)
     implements DeviceCluster {
 

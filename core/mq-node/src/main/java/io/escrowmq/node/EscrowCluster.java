@@ -38,9 +38,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of several servers on a shared store. It serves some of the shards, each by a node of its own
- * (to clients, a broker), and tells clients which servers have a topic. Others take over the shards
- * of a server that is gone or silent, and give some to a new one. Thread-safe.
+ * One of several servers on a shared store. The server serves some of the shards, each through its own node, which clients see as a broker, and answers route lookups for the whole cluster. Servers take over the shards of a stopped or unresponsive server, and hand shards to a new server. Thread-safe.
  */
 public final class EscrowCluster implements RunningServer {
 
@@ -55,13 +53,17 @@ public final class EscrowCluster implements RunningServer {
   private final ClusterDoor door;
   private final CommonSettings common;
 
-  /** The same for all shards: a protocol may share what belongs to the process among them. */
+  /**
+   * One set of providers for all shards, so that a protocol can share process-wide resources among them.
+   */
   private final List<ProtocolProvider> protocols;
 
   private final AtomicBoolean closing = new AtomicBoolean();
   private volatile List<RunningProtocol> front = List.of();
 
-  /** Where clients of a protocol ask for topics, by its id. */
+  /**
+   * The name server address of each protocol, by protocol id.
+   */
   private final Map<String, InetSocketAddress> listeners = new ConcurrentHashMap<>();
 
   private EscrowCluster(
@@ -83,8 +85,7 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * Connects to the shared store, starts the listeners, and takes a share of the shards. A {@link
-   * NodeStartException} says why it cannot, and what to do; nothing stays open.
+   * Connects to the shared store, starts the listeners and acquires a share of the shards. On failure, closes everything and throws a {@link NodeStartException} with the reason and the remedy.
    */
   public static EscrowCluster start(NodeSettings settings, ClusterSettings cluster) {
     StorageContext context = StorageContext.system();
@@ -146,7 +147,7 @@ public final class EscrowCluster implements RunningServer {
     try {
       return openShard(shard, false);
     } catch (NodeStartException e) {
-      // Another server on this machine may still hold the shard's usual port.
+      // Another server on this machine may still be bound to the shard's regular port.
       if (e.getCause() instanceof BrokerException broker
           && broker.code() == ErrorCode.ADDRESS_IN_USE) {
         return openShard(shard, true);
@@ -224,17 +225,23 @@ public final class EscrowCluster implements RunningServer {
     return door;
   }
 
-  /** Tells the others where this server's admin API is, {@code host:port}. */
+  /**
+   * Announces the address of this server's admin API, as {@code host:port}, to the other servers.
+   */
   public void reachableAt(String http) {
     keeper.reachableAt(http);
   }
 
-  /** Names of all brokers, by shard. */
+  /**
+   * Returns the names of all brokers, in shard order.
+   */
   public List<String> brokers() {
     return shards().stream().map(shard -> brokerOf(shard.shard())).toList();
   }
 
-  /** The broker of this name if it is served here. */
+  /**
+   * Returns the named broker if this server serves it.
+   */
   public Optional<BrokerServices> brokerHere(String name) {
     return keeper.owned().stream()
         .filter(shard -> brokerOf(shard.shard()).equals(name))
@@ -243,7 +250,9 @@ public final class EscrowCluster implements RunningServer {
         .findFirst();
   }
 
-  /** The server that serves the broker of this name, as last seen. */
+  /**
+   * Returns the last known server of the named broker.
+   */
   public Optional<ServerState> serverOf(String name) {
     return shards().stream()
         .filter(shard -> brokerOf(shard.shard()).equals(name) && shard.current())
@@ -251,14 +260,15 @@ public final class EscrowCluster implements RunningServer {
         .findFirst();
   }
 
-  /** Name of the broker that is a shard to its server. */
+  /**
+   * Returns the broker name of a shard.
+   */
   public String brokerOf(int shard) {
     return cluster.nodes().of(shard, false).broker().name();
   }
 
   /**
-   * A key for each purpose that only the servers on this store have, for what they say to each
-   * other about a broker; empty if there is no such broker, or nobody ever served it. Blocks.
+   * Returns a per-purpose secret key that only the servers on this store share, for their communication about a broker. Empty if the broker does not exist or has never been served. Blocks.
    */
   public Optional<byte[]> commonKey(String broker, String purpose) {
     return shards().stream()
@@ -271,22 +281,30 @@ public final class EscrowCluster implements RunningServer {
     return cluster.serverName();
   }
 
-  /** Every shard and who has it, as last seen. */
+  /**
+   * Returns every shard with its last known owner.
+   */
   public List<ShardState> shards() {
     return keeper.view().shards();
   }
 
-  /** The servers that are there, as last seen. */
+  /**
+   * Returns the servers last known to be alive.
+   */
   public List<ServerState> servers() {
     return keeper.view().servers();
   }
 
-  /** Who keeps copies of each shard; empty if the store keeps none itself. */
+  /**
+   * Returns the replicas of each shard; empty if the store has no built-in replication.
+   */
   public List<ShardReplicas> replicas() {
     return store.replicas();
   }
 
-  /** What is wrong with these copies. */
+  /**
+   * Returns the current replication problems.
+   */
   public List<ReplicaTrouble> replicaTroubles() {
     StoreMembers members = store.members();
     return Stream.of(
@@ -298,22 +316,22 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * The members of a store that replicates by itself. The server that serves shard 0 can change
-   * them, and records that in its audit log.
+   * Returns the membership of a store with built-in replication. The server that serves shard 0 can change the membership, and records each change in its audit log.
    */
   public StoreMembers members() {
     return new RecordedMembers(store, keeper, context.time());
   }
 
   /**
-   * Gives all shards to other servers, each when one can serve it at once, and takes only what
-   * nobody else does; until this server ends, or this is taken back.
+   * Enables or disables draining. A drained server hands each shard to another server as soon as one can serve it immediately, and acquires only shards that no other server takes. Draining ends when this server stops.
    */
   public void drain(boolean wanted) {
     keeper.drain(wanted);
   }
 
-  /** Whether this server is to be without shards. */
+  /**
+   * Whether this server is set to be drained.
+   */
   public boolean isDrained() {
     return keeper.isDrained();
   }
@@ -331,7 +349,9 @@ public final class EscrowCluster implements RunningServer {
     return all;
   }
 
-  /** What the shards here say, which are parts of one database; nothing while there are none. */
+  /**
+   * Returns the guarantees of a local shard, which apply to all shards of the store. Empty while no shard is served here.
+   */
   @Override
   public Set<Mishap> survives() {
     return nodesHere().findFirst().map(EscrowNode::survives).orElse(Set.of());
@@ -357,7 +377,7 @@ public final class EscrowCluster implements RunningServer {
           new StorageHealth(
               StorageHealth.State.DOWN,
               "the shared store does not answer: " + view.trouble(),
-              "Check that the database is up and reachable; the server goes on by itself then.");
+              "Check that the database is up and reachable; the server then recovers" + " automatically.");
       return new NodeHealth(false, down.reason(), down.remedy(), down, listening);
     }
     for (OwnedShard shard : keeper.owned()) {
@@ -399,7 +419,9 @@ public final class EscrowCluster implements RunningServer {
     return statistics(ShardFigures.ofNodes());
   }
 
-  /** The same after earlier looks, so that what was counted here stays when its shard leaves. */
+  /**
+   * Returns the statistics through an aggregator that remembers earlier calls, so that counters do not drop when a shard moves away.
+   */
   public SortedMap<String, Long> statistics(ShardFigures<EscrowNode> figures) {
     List<EscrowNode> serving = nodesHere().toList();
     SortedMap<String, Long> all = figures.of(serving);

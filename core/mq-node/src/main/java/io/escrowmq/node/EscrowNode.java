@@ -31,18 +31,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node: one engine, the broker, and the protocols in front of it. {@link #close()} takes
- * it down from the outside in: protocols answer what they accepted, the broker finishes, the store
- * syncs and lets go of its files. Thread-safe.
+ * A running node: one engine, the broker and the protocols. {@link #close()} shuts the node down from the outside in: the protocols answer the accepted requests, the broker finishes its work, and the store syncs and releases its files. Thread-safe.
  */
 public final class EscrowNode implements RunningServer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowNode.class);
 
-  /** What was written and not answered when a shard was lost is answered by then. */
+  /**
+   * The time allowed to answer the requests that were already written when a shard was lost.
+   */
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
 
-  /** Of a close, each with some time beyond the grace. */
+  /**
+   * The number of shutdown steps, each of which may slightly exceed the grace period.
+   */
   private static final int STEPS = 5;
 
   private final NodeSettings settings;
@@ -68,19 +70,22 @@ public final class EscrowNode implements RunningServer {
   }
 
   /**
-   * Opens the engine, starts the broker, and every protocol on the class path that is not disabled.
-   * A {@link NodeStartException} says why it cannot, and what to do; nothing stays open.
+   * Opens the engine, then starts the broker and every enabled protocol on the class path. On failure, closes everything and throws a {@link NodeStartException} with the reason and the remedy.
    */
   public static EscrowNode start(NodeSettings settings) {
     return start(settings, Surroundings.ofMachine());
   }
 
-  /** The same with a clock and a disk chosen by the caller, for tests. */
+  /**
+   * Starts a node with the given clock and disk, for tests.
+   */
   public static EscrowNode start(NodeSettings settings, StorageContext context) {
     return start(settings, Surroundings.of(context));
   }
 
-  /** The same in surroundings of the caller's choice, for tests. */
+  /**
+   * Starts a node in the given environment, for tests.
+   */
   public static EscrowNode start(NodeSettings settings, Surroundings surroundings) {
     ClassLoader loader = EscrowNode.class.getClassLoader();
     return new NodeParts(settings, surroundings)
@@ -89,7 +94,9 @@ public final class EscrowNode implements RunningServer {
             ServiceLoader.load(ProtocolProvider.class, loader));
   }
 
-  /** Throws {@code InvalidOptions} if the engine cannot use its options; opens nothing. */
+  /**
+   * Validates the engine's options without opening anything. Throws {@code InvalidOptions} if an option is invalid.
+   */
   public static void checkStorage(String storageType, StorageSettings settings) {
     installed()
         .filter(engine -> engine.id().equals(storageType))
@@ -101,7 +108,9 @@ public final class EscrowNode implements RunningServer {
     return installed().map(StorageProvider::id).sorted().toList();
   }
 
-  /** What operators can set for each engine on the class path alone, by its id. */
+  /**
+   * Returns the engine-specific settings of each engine on the class path, by engine id.
+   */
   public static SortedMap<String, List<StorageOption>> engineOptions() {
     SortedMap<String, List<StorageOption>> all = new TreeMap<>();
     installed().forEach(engine -> all.put(engine.id(), engine.options()));
@@ -113,7 +122,9 @@ public final class EscrowNode implements RunningServer {
         .map(ServiceLoader.Provider::get);
   }
 
-  /** The door to the broker, for whoever embeds the node. */
+  /**
+   * Returns the broker, for code that embeds the node.
+   */
   public Broker broker() {
     return broker;
   }
@@ -185,25 +196,33 @@ public final class EscrowNode implements RunningServer {
     return merged;
   }
 
-  /** What the broker counted, also after the node was closed. */
+  /**
+   * Returns the broker's statistics, which remain available after the node is closed.
+   */
   Map<String, Long> lastStatistics() {
     SortedMap<String, Long> counted = new TreeMap<>();
     merge(counted, "broker-", broker.statistics());
     return counted;
   }
 
-  /** As {@link RunningServer#close} says; a step that takes too long is left to itself. */
+  /**
+   * See {@link RunningServer#close}. A step that times out is left running in the background.
+   */
   @Override
   public void close() {
     end(settings.shutdownGrace());
   }
 
-  /** Closes a node whose data is no longer its own: it cannot change that, and waits for little. */
+  /**
+   * Closes a node that has lost its shard. The node can no longer write, so the grace period is short.
+   */
   void abandon() {
     end(LAST_ANSWERS);
   }
 
-  /** Waits until a closing node is silent and has left its ports; false if that takes longer. */
+  /**
+   * Waits until a closing node has released its ports. Returns false on a timeout.
+   */
   boolean awaitSilence(Duration atMost) {
     return Deadline.await(silent, atMost);
   }
@@ -240,7 +259,7 @@ public final class EscrowNode implements RunningServer {
 
   private void drainBroker(Deadline deadline) {
     if (!broker.drain(deadline.remaining())) {
-      log.warn("not everything accepted was stored in time; what was acknowledged is safe");
+      log.warn("some accepted messages were not stored in time; acknowledged messages are safe");
     }
   }
 

@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.BiFunction;
 
-/** Protocols and their options; first those whose address is the broker's own, then by id. */
+/**
+ * The installed protocols and their options. Protocols that define the broker's own address come first; the rest are sorted by id.
+ */
 public record InstalledProtocols(List<ProtocolProvider> providers) {
 
   private static final String LOOPBACK = "127.0.0.1";
@@ -29,7 +31,9 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
             .toList();
   }
 
-  /** Those on the class path. */
+  /**
+   * Discovers the protocols on the class path.
+   */
   public static InstalledProtocols find() {
     return new InstalledProtocols(
         ServiceLoader.load(ProtocolProvider.class, InstalledProtocols.class.getClassLoader())
@@ -38,7 +42,9 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
             .toList());
   }
 
-  /** What operators can set, by the protocols' ids. */
+  /**
+   * Returns the settings of each protocol, by protocol id.
+   */
   public Map<String, List<StorageOption>> options() {
     Map<String, List<StorageOption>> all = new LinkedHashMap<>();
     for (ProtocolProvider provider : providers) {
@@ -68,8 +74,7 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
   }
 
   /**
-   * The ports that the first listeners need, by what they are for; 0 for any free one. Those that a
-   * server can do without are left out.
+   * Returns the ports that the first listeners require, by role; 0 means any free port. Ports of optional protocols are omitted.
    */
   public Map<String, Integer> ports(ServerPlan plan) {
     Map<String, Integer> ports = new LinkedHashMap<>();
@@ -87,18 +92,24 @@ public record InstalledProtocols(List<ProtocolProvider> providers) {
     return ports;
   }
 
-  /** {@code name-server-port} is that of the name server, {@code port} that of the protocol. */
+  /**
+   * Derives a port's role from its key: {@code name-server-port} gives "name server", and {@code port} gives the protocol id.
+   */
   private static String role(ProtocolProvider provider, StorageOption port) {
     String role = port.key().replaceFirst("-?port$", "").replace('-', ' ');
     return role.isEmpty() ? provider.id() : role;
   }
 
-  /** Why a server must not start at an address that others reach. */
+  /**
+   * Returns the reasons why the server must not start on a network-reachable address.
+   */
   public List<String> dangers(ServerPlan plan) {
     return said(ListenerRules::danger, plan);
   }
 
-  /** What operators may not expect of their settings. */
+  /**
+   * Returns notices about effects of the settings that operators may not expect.
+   */
   public List<String> notices(ServerPlan plan) {
     return said(ListenerRules::notice, plan);
   }

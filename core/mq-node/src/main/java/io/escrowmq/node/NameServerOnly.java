@@ -18,13 +18,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Refuses what only a broker does, and says where the brokers are. It knows how a group is
- * configured: some clients ask for that before they know a broker.
+ * Rejects broker-only requests with an error that lists the brokers' addresses. Group configuration lookups are answered, because some clients send them before they know a broker.
  */
 record NameServerOnly(
     Supplier<List<ShardState>> shards, Function<String, Optional<GroupConfig>> group) {
 
-  /** The addresses of all brokers, for people. */
+  /**
+   * Returns the addresses of all brokers, for error messages.
+   */
   String where() {
     String addresses =
         shards.get().stream()
@@ -59,7 +60,7 @@ record NameServerOnly(
   }
 
   GroupServices groups() {
-    // Nobody registers here.
+    // No client registers with a name server.
     return refusing(GroupServices.class, "connectionClosed", _ -> null);
   }
 

@@ -5,13 +5,12 @@ import io.escrowmq.spi.storage.StorageHealth;
 import java.util.Map;
 
 /**
- * Whether a node does its work.
- *
- * @param canSend true only if a message sent now would be accepted
- * @param reason one sentence; empty when all is well
- * @param remedy what the operator should do; empty when all is well
- * @param storage what the engine says about itself
- * @param protocols protocol id to true while it listens
+ * The health of a node.
+ * @param canSend true only if a message sent at this moment would be accepted
+ * @param reason one sentence; empty when healthy
+ * @param remedy the action that the operator should take; empty when healthy
+ * @param storage the health that the engine reports
+ * @param protocols whether each protocol is listening, by protocol id
  */
 public record NodeHealth(
     boolean canSend,

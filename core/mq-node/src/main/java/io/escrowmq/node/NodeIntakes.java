@@ -9,7 +9,9 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ServiceLoader;
 
-/** Opens the tables in which applications leave messages, and gives them to the broker. */
+/**
+ * Opens the intake tables and passes them to the broker.
+ */
 final class NodeIntakes {
 
   private final NodeSettings settings;
@@ -20,7 +22,9 @@ final class NodeIntakes {
     this.time = time;
   }
 
-  /** Opens every table of the settings; throws if one cannot be used until somebody acts. */
+  /**
+   * Opens every configured table. Throws if a table is unusable until an operator acts.
+   */
   void open(Broker broker, Storage storage) {
     settings
         .intakes()

@@ -33,8 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the parts of a node from the inside out: engine, broker, protocols. Whatever was started
- * before a failure is closed again, so that a refused start leaves no port and no lock behind.
+ * Starts the components of a node from the inside out: engine, broker, protocols. On a failure, closes the components already started, so that a failed start leaves no port bound and no lock held.
  */
 final class NodeParts {
 
@@ -57,7 +56,9 @@ final class NodeParts {
     this.context = surroundings.storage();
   }
 
-  /** Makes the node a shard; only one of them is the broker of devices. */
+  /**
+   * Configures the node as a shard. Only the first shard is the device broker.
+   */
   void beShard(int number, DeviceCluster cluster) {
     devices =
         broker ->
@@ -77,8 +78,7 @@ final class NodeParts {
   }
 
   /**
-   * Starts a node on what {@code opened} gives. Without routes only this node knows where topics
-   * are; while it may not serve, requests are refused.
+   * Starts a node on the store that {@code opened} supplies. Without cluster routes, the node uses its own topics as routes. Requests are rejected while {@code mayServe} returns false.
    */
   EscrowNode start(
       Supplier<Storage> opened,
@@ -120,7 +120,9 @@ final class NodeParts {
     }
   }
 
-  /** Starts every protocol that is not disabled; what was started is closed if one fails. */
+  /**
+   * Starts every enabled protocol. If one fails, closes those already started.
+   */
   List<RunningProtocol> startProtocols(
       Iterable<? extends ProtocolProvider> protocols, ProtocolDoor door) {
     List<RunningProtocol> running = new ArrayList<>();
@@ -140,7 +142,9 @@ final class NodeParts {
     }
   }
 
-  /** Empty if another program has its port, and the node can do without the protocol. */
+  /**
+   * Returns empty if the protocol is optional and its port is in use.
+   */
   private Optional<RunningProtocol> startIfPossible(ProtocolProvider provider, ProtocolDoor door) {
     String id = provider.id();
     try {
@@ -156,7 +160,9 @@ final class NodeParts {
     }
   }
 
-  /** Every protocol at the broker's own name, and at the others those that have options there. */
+  /**
+   * Starts every protocol for the broker's own name and, for each additional name, the protocols that have options for that name.
+   */
   private List<RunningProtocol> startNamed(
       Iterable<? extends ProtocolProvider> protocols, Broker broker) {
     List<String> names = new ArrayList<>(List.of(settings.broker().name()));
@@ -166,7 +172,8 @@ final class NodeParts {
     List<RunningProtocol> running = new ArrayList<>();
     boolean complete = false;
     try {
-      // The own name last: it says where all of them are, so they must be there.
+      // Start the broker's own name last: its routes list all names, so the others must be
+      // listening.
       for (int index = names.size() - 1; index >= 0; index--) {
         NamedBroker door = doors.get(index);
         boolean own = index == 0;
@@ -212,7 +219,9 @@ final class NodeParts {
     }
   }
 
-  /** Opens a store, or says what the operator should do. */
+  /**
+   * Opens a store, translating a failure into an exception with a remedy for the operator.
+   */
   <T> T open(String engine, Supplier<T> store) {
     String where = engine + " in " + settings.storage().directory();
     try {
@@ -293,7 +302,9 @@ final class NodeParts {
     }
   }
 
-  /** The door as the surroundings want it to be. */
+  /**
+   * Applies the environment's decorator to the broker services.
+   */
   private ProtocolContext watched(ProtocolContext door) {
     return new ProtocolContext(
         surroundings.door().apply(door.services()),
@@ -303,15 +314,16 @@ final class NodeParts {
         door.devices());
   }
 
-  /** What asks for rights; a protocol that says nobody's name has to do that itself. */
+  /**
+   * Adds permission checks. A protocol that does not identify its callers must check permissions itself.
+   */
   private static ProtocolContext checked(ProtocolProvider provider, ProtocolContext door) {
     if (!door.services().authority().enforced()) {
       return door;
     }
     if (!provider.namesCallers()) {
       log.warn(
-          "protocol {} does not say who makes its calls: whether its clients may do what they ask"
-              + " for is up to it alone",
+          "protocol {} does not identify its callers, so the protocol alone is responsible" + " for checking their permissions",
           provider.id());
       return door;
     }
@@ -323,7 +335,7 @@ final class NodeParts {
       try {
         started.pop().close();
       } catch (Exception e) {
-        log.warn("closing after a refused start: {}", e.toString());
+        log.warn("could not close a component after a failed start: {}", e.toString());
       }
     }
   }

@@ -10,19 +10,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a node is made of.
- *
- * @param bindAddress host name or address that protocols listen on
- * @param advertisedAddress host name or address that clients are told to connect to
- * @param storageType id of the engine, for example {@code commitlog}
- * @param storage settings of the engine; its directory is used as it is
- * @param moreBrokerNames names beside the broker's own under which clients see it, each with its
- *     share of the queues; a protocol whose clients address brokers by name has a listener for each
- *     with the options of {@code <protocol>@<name>}
- * @param protocols options by protocol id, kebab-case without prefix; a protocol that is not named
- *     runs with its defaults, one with {@code enabled=false} does not run
- * @param shutdownGrace how long a close may take to finish what was accepted
- * @param intakes by name, tables in which applications leave messages
+ * The settings of a node.
+ * @param bindAddress the host name or address on which protocols listen
+ * @param advertisedAddress the host name or address advertised to clients
+ * @param storageType the engine's id, for example {@code commitlog}
+ * @param storage the engine's settings; the directory is used unchanged
+ * @param moreBrokerNames additional names under which clients see the broker, each with a share of the queues. A protocol whose clients address brokers by name has one listener per name, with the options of {@code <protocol>@<name>}
+ * @param protocols the options by protocol id, in kebab-case and without prefix. An unlisted protocol runs with its defaults; a protocol with {@code enabled=false} does not run
+ * @param shutdownGrace how long a shutdown may take to complete the accepted requests
+ * @param intakes the intake tables by name
  */
 public record NodeSettings(
     String bindAddress,
@@ -37,19 +33,29 @@ public record NodeSettings(
 
   public static final String DEFAULT_STORAGE_TYPE = "commitlog";
 
-  /** Where a node listens by default: not open to the world. */
+  /**
+   * The default bind address, which is reachable only from this machine.
+   */
   public static final String DEFAULT_BIND_ADDRESS = "127.0.0.1";
 
-  /** How long a close may take by default. */
+  /**
+   * The default shutdown grace period.
+   */
   public static final Duration DEFAULT_SHUTDOWN_GRACE = Duration.ofSeconds(20);
 
-  /** The option that every protocol has: {@code false} keeps it from starting. */
+  /**
+   * The option that every protocol has: {@code false} prevents the protocol from starting.
+   */
   public static final String ENABLED = ListenerRules.ENABLED;
 
-  /** The option that stands for {@link #bindAddress} where a protocol has another one. */
+  /**
+   * The option that overrides {@link #bindAddress} for one protocol.
+   */
   public static final String ADDRESS = "bind-address";
 
-  /** For {@link #ENABLED}: the node does without the protocol if another program has its port. */
+  /**
+   * The value of {@link #ENABLED} that lets the node start without the protocol if the port is in use.
+   */
   public static final String IF_PORT_IS_FREE = ListenerRules.IF_PORT_IS_FREE;
 
   public NodeSettings {
@@ -63,7 +69,9 @@ public record NodeSettings(
     intakes = Map.copyOf(intakes);
   }
 
-  /** Every default, with the default engine's files in the given directory. */
+  /**
+   * Returns the default settings, with the default engine's files in the given directory.
+   */
   public static NodeSettings defaults(Path directory) {
     return new NodeSettings(
         DEFAULT_BIND_ADDRESS,
@@ -92,7 +100,9 @@ public record NodeSettings(
     return with(id, broker, moreBrokerNames, protocols, shutdownGrace, intakes);
   }
 
-  /** The same with these options for a protocol instead of what it had. */
+  /**
+   * Returns a copy in which these options replace the protocol's previous options.
+   */
   public NodeSettings withProtocol(String id, Map<String, String> options) {
     return withProtocols(Map.of(id, options));
   }
@@ -107,7 +117,9 @@ public record NodeSettings(
     return with(storageType, changed, moreBrokerNames, protocols, shutdownGrace, intakes);
   }
 
-  /** The same under these names beside the broker's own. */
+  /**
+   * Returns a copy with these additional broker names.
+   */
   public NodeSettings withMoreBrokerNames(List<String> changed) {
     return with(storageType, broker, changed, protocols, shutdownGrace, intakes);
   }
@@ -128,7 +140,9 @@ public record NodeSettings(
     return IF_PORT_IS_FREE.equals(protocols.getOrDefault(protocol, Map.of()).get(ENABLED));
   }
 
-  /** What the protocol itself gets to see. */
+  /**
+   * Returns the options that are passed to the protocol, without those that the node handles.
+   */
   Map<String, String> options(String protocol) {
     Map<String, String> options = new HashMap<>(protocols.getOrDefault(protocol, Map.of()));
     options.remove(ENABLED);
@@ -136,7 +150,9 @@ public record NodeSettings(
     return options;
   }
 
-  /** Where the protocol listens. */
+  /**
+   * Returns the protocol's bind address.
+   */
   String address(String protocol) {
     return protocols.getOrDefault(protocol, Map.of()).getOrDefault(ADDRESS, bindAddress);
   }

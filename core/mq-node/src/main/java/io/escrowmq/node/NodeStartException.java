@@ -3,7 +3,9 @@ package io.escrowmq.node;
 import io.escrowmq.spi.storage.OwnCommand;
 import org.jspecify.annotations.Nullable;
 
-/** A node did not start: what happened, where, why, and what to do next. */
+/**
+ * Thrown when a node fails to start. Carries a summary, the location, the reason and a remedy.
+ */
 public final class NodeStartException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -14,8 +16,7 @@ public final class NodeStartException extends RuntimeException {
   private final String remedy;
 
   /**
-   * Says what could not be done, a short sentence without full stop; the directory, address or
-   * setting concerned; the reason, as far as it is known; and what to do next.
+   * Creates an exception from a short summary without a final period; the affected directory, address or setting; the reason, as far as it is known; and the remedy.
    */
   public NodeStartException(
       String what, String where, String why, String remedy, @Nullable Throwable cause) {

@@ -19,10 +19,14 @@ import java.util.ServiceLoader;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Stores of servers that do not run, opened by a command that fills or reads them. */
+/**
+ * Opens the store of a stopped server, for commands that read or fill the store.
+ */
 public final class OfflineStore {
 
-  /** Longer than any decision is remembered: a command keeps what is there. */
+  /**
+   * Longer than any decision retention, so that a command deletes nothing.
+   */
   private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
   private static final String RETENTION_INTERVAL = "retention-interval-ms";
@@ -30,8 +34,7 @@ public final class OfflineStore {
   private OfflineStore() {}
 
   /**
-   * Opens a store to fill it, creating what is missing; it forgets nothing while it is open. A
-   * {@link StorageCopyException} says if it is in use, damaged, or its settings are wrong.
+   * Opens a store for filling, creating any missing parts. Retention is disabled while the store is open. Throws a {@link StorageCopyException} if the store is in use, damaged or misconfigured.
    */
   public static Storage open(Side side, StorageContext context) {
     return open(
@@ -40,7 +43,9 @@ public final class OfflineStore {
         (files, settings) -> files.fill(settings, context, Math.max(side.shard(), 0)));
   }
 
-  /** The same to read what is there; throws also if it has several shards, and none is named. */
+  /**
+   * Opens a store for reading. Also throws if the store has several shards and none is selected.
+   */
   public static Storage read(Side side, StorageContext context) {
     return open(
         side, context, (files, settings) -> files.read(settings, context, shard(side, files)));
@@ -61,7 +66,9 @@ public final class OfflineStore {
                 .orElseGet(() -> engine.open(settings, context)));
   }
 
-  /** Whether there is such a store; throws if that cannot be said. Creates nothing. */
+  /**
+   * Whether the store exists. Throws if that cannot be determined. Creates nothing.
+   */
   public static boolean exists(Side side) {
     StorageProvider engine = engine(side);
     return opening(
@@ -71,21 +78,24 @@ public final class OfflineStore {
                 && (side.shard() == Side.ONLY_SHARD || shards(side).contains(side.shard())));
   }
 
-  /** The shards that are there; empty for a store that one server opens. Creates nothing. */
+  /**
+   * Returns the existing shards; empty for a single-server store. Creates nothing.
+   */
   public static List<Integer> shards(Side side) {
     Optional<ShardFiles> files = engine(side).shardFiles();
     return opening(
         side, () -> files.map(known -> known.present(side.settings())).orElse(List.of()));
   }
 
-  /** Whether several servers open such a store together: then each command opens one shard. */
+  /**
+   * Whether several servers open such a store together, in which case a command opens one shard at a time.
+   */
   public static boolean isSharded(Side side) {
     return engine(side).shardFiles().isPresent();
   }
 
   /**
-   * Begins a store with the files of another one; false, and nothing happened, if its engine cannot
-   * use them. Throws if there is something already.
+   * Initializes a store from another store's files. Returns false, without any change, if the target's engine cannot use the files. Throws if the target is not empty.
    */
   static boolean take(Side from, Storage source, Side to) {
     Optional<ShardFiles> target = engine(to).shardFiles();
@@ -96,7 +106,9 @@ public final class OfflineStore {
             () -> target.get().take(from.type(), files, to.settings(), Math.max(to.shard(), 0)));
   }
 
-  /** Reads all shards of a store from end to end; {@code Corrupt} if something is damaged. */
+  /**
+   * Reads all shards of a store completely. Throws {@code Corrupt} on damage.
+   */
   public static Maintenance.Verification verify(Side side, StorageContext context) {
     List<Integer> shards = isSharded(side) ? shards(side) : List.of(side.shard());
     long records = 0;
@@ -138,7 +150,9 @@ public final class OfflineStore {
     }
   }
 
-  /** The settings without what would remove anything. */
+  /**
+   * Returns the settings with retention disabled.
+   */
   private static StorageSettings unforgetting(StorageProvider engine, StorageSettings settings) {
     Map<String, String> options = new HashMap<>(settings.options());
     if (engine.options().stream().anyMatch(option -> option.key().equals(RETENTION_INTERVAL))) {

@@ -7,9 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard that this server has a lease of. Until that has run out, no other server can have been
- * given the shard; afterwards the node refuses to serve until it is extended: a server that was
- * stopped for a while knows by the clock alone that it may have been replaced. Thread-safe.
+ * A shard whose lease this server holds. No other server can acquire the shard before the lease expires. After the expiry, the node rejects requests until the lease is renewed, so a server that was paused detects by its clock alone that it may have been replaced. Thread-safe.
  */
 final class OwnedShard {
 
@@ -41,7 +39,9 @@ final class OwnedShard {
     return !lost && nowNanos - untilNanos < 0;
   }
 
-  /** The lease is another one's, be it this server's again: the node here serves nobody. */
+  /**
+   * Records that a newer lease exists, possibly of this same server. The node no longer serves requests.
+   */
   void lose() {
     lost = true;
   }
@@ -54,12 +54,16 @@ final class OwnedShard {
     node = started;
   }
 
-  /** The node is there, or there will be none. */
+  /**
+   * Records that the node has started or has failed to start.
+   */
   void endOpening() {
     opened.countDown();
   }
 
-  /** Waits until the node has left its ports: for the end of its start, and as long for its own. */
+  /**
+   * Waits until the node has released its ports. The timeout applies once to the node's start and once to its shutdown.
+   */
   boolean awaitSilence(Duration atMost) {
     if (!Deadline.await(opened, atMost)) {
       return false;
@@ -72,7 +76,9 @@ final class OwnedShard {
     return node;
   }
 
-  /** True for the first caller, who closes the node. */
+  /**
+   * Returns true for the first caller, which must close the node.
+   */
   synchronized boolean beginClosing() {
     boolean first = !closing;
     closing = true;
@@ -83,7 +89,9 @@ final class OwnedShard {
     return closing;
   }
 
-  /** Where clients reach the shard; empty until they do. */
+  /**
+   * Returns the address at which clients reach the shard; empty while the shard is not served.
+   */
   String address() {
     EscrowNode serving = node;
     if (serving == null || closing) {

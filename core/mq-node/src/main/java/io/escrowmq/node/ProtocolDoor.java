@@ -10,7 +10,9 @@ import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetSocketAddress;
 
-/** What protocols find behind their listeners: the broker, or what stands for it. */
+/**
+ * The services behind a protocol's listeners: a broker, one name of a broker, or a name server.
+ */
 record ProtocolDoor(
     BrokerServices services, Routes routes, Listeners listeners, DevicePlace devices) {
 
@@ -18,18 +20,24 @@ record ProtocolDoor(
     this(services, routes, listeners, DevicePlace.NOWHERE);
   }
 
-  /** The same where it has to do with devices. */
+  /**
+   * Returns a copy with access to the device broker.
+   */
   ProtocolDoor at(DevicePlace place) {
     return new ProtocolDoor(services, routes, listeners, place);
   }
 
-  /** Hears where clients reach the broker. */
+  /**
+   * Receives the address at which a protocol's clients reach the broker.
+   */
   @FunctionalInterface
   interface Listeners {
     void at(ProtocolProvider protocol, InetSocketAddress address);
   }
 
-  /** To a broker by its own name. */
+  /**
+   * Returns the backend for a broker under its own name.
+   */
   static ProtocolDoor to(Broker broker, Routes routes) {
     return new ProtocolDoor(
         broker,
@@ -42,7 +50,9 @@ record ProtocolDoor(
         });
   }
 
-  /** To a broker by one of several names, which may be its {@code own}. */
+  /**
+   * Returns the backend for one of a broker's names. {@code own} is true for the broker's own name.
+   */
   static ProtocolDoor to(Broker broker, NamedBroker name, Routes routes, boolean own) {
     ProtocolDoor whole = to(broker, routes);
     return new ProtocolDoor(
@@ -59,7 +69,9 @@ record ProtocolDoor(
         });
   }
 
-  /** The same as one protocol sees it. */
+  /**
+   * Returns the context for one protocol.
+   */
   ProtocolContext of(ProtocolProvider protocol, TimeSource time) {
     return new ProtocolContext(
         services, routes, time, address -> listeners.at(protocol, address), devices);

@@ -19,8 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members of a store, with a record in the audit log of shard 0 of each change. It is written
- * when the members have agreed, which is no write to the store.
+ * Records each membership change of a store in the audit log of shard 0. The record is written after the members have agreed, because the change itself is not a write to the store.
  */
 record RecordedMembers(SharedStore store, ShardKeeper keeper, TimeSource time)
     implements StoreMembers {

@@ -11,14 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Something that is wrong with a replicated store's copies, and what operators do about it. */
+/**
+ * A problem with a store's replicas, and the remedy for operators.
+ */
 public record ReplicaTrouble(String text, String remedy) {
 
   public ReplicaTrouble {
     remedy = OwnCommand.in(remedy);
   }
 
-  /** A busy machine is behind for a moment now and then. */
+  /**
+   * Tolerates the brief lag of a replica on a busy machine.
+   */
   private static final long MOST_BEHIND_MS = Duration.ofSeconds(10).toMillis();
 
   private static final String STOP_NO_OTHER = " Stop no other server until it is up to date.";
@@ -28,10 +32,14 @@ public record ReplicaTrouble(String text, String remedy) {
           "the store has two members and needs both",
           "Stop neither. './mq cluster member add HOST:PORT' adds a third one.");
 
-  /** A member and a shard of which it has a copy. */
+  /**
+   * One member's replica of one shard.
+   */
   private record Copy(int shard, Replica replica) {}
 
-  /** Everything that is wrong, what stops a shard first; empty if any server may be stopped. */
+  /**
+   * Returns all problems, starting with those that make a shard unavailable. Empty if any one server can safely be stopped.
+   */
   static List<ReplicaTrouble> of(List<ShardReplicas> shards) {
     List<ReplicaTrouble> all = new ArrayList<>();
     shards.stream()

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether clients know where the shards are. They ask for routes now and then, and else look for a
- * broker where it was: if all moved meanwhile, a sender would find none. For one thread.
+ * Tracks whether clients have learned the shards' current addresses. Clients refresh routes periodically and use the old addresses until then, so a producer would find no broker if all shards moved within one refresh interval. Not thread-safe.
  */
 final class RouteAges {
 
-  /** Official clients ask every 30 s. */
+  /**
+   * Official clients refresh their routes every 30 s.
+   */
   static final Duration CLIENTS_ASK_WITHIN = Duration.ofSeconds(35);
 
   private final TimeSource time;
@@ -27,7 +28,9 @@ final class RouteAges {
     this.wanted = wanted;
   }
 
-  /** Where the shards are now; asked for in each round. */
+  /**
+   * Records the current addresses of the shards. Called in each round.
+   */
   void look(List<ShardState> shards) {
     long now = time.nanos();
     for (ShardState shard : shards) {
@@ -41,7 +44,9 @@ final class RouteAges {
     }
   }
 
-  /** True if clients find every other shard, so that this one may move. */
+  /**
+   * Whether clients know the addresses of all other shards, so that this shard may move.
+   */
   boolean areKnownWithout(int shard) {
     long now = time.nanos();
     return places.entrySet().stream()

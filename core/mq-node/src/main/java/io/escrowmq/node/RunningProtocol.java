@@ -4,12 +4,13 @@ import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.ProtocolServer;
 
 /**
- * A protocol that was started, and the id it was started under: the protocol's own, or with {@code
- * @name} behind it for a listener of another of the broker's names.
+ * A started protocol and its id. For the listener of an additional broker name, the id is the protocol id followed by {@code @name}.
  */
 record RunningProtocol(String id, ProtocolProvider provider, ProtocolServer server) {
 
-  /** {@code @name}, or nothing for the broker's own name. */
+  /**
+   * Returns {@code @name}, or an empty string for the broker's own name.
+   */
   String atName() {
     int at = id.indexOf('@');
     return at < 0 ? "" : id.substring(at);

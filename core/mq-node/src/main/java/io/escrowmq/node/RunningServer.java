@@ -9,36 +9,46 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** A server as its surroundings see it: alone, or one of several on a shared store. Thread-safe. */
+/**
+ * A running server, either standalone or one of several on a shared store. Thread-safe.
+ */
 public sealed interface RunningServer extends AutoCloseable permits EscrowNode, EscrowCluster {
 
-  /** What it was started with. */
+  /**
+   * Returns the settings with which the server was started.
+   */
   NodeSettings settings();
 
-  /** What operators work on. */
+  /**
+   * Returns the services through which operators administer the server.
+   */
   BrokerServices door();
 
   /** Listening addresses by role, for example {@code nameServer} and {@code remoting}. */
   Map<String, InetSocketAddress> endpoints();
 
-  /** Whether a message sent now would be accepted, and if not, why. Cheap. */
+  /**
+   * Returns whether a message sent at this moment would be accepted and, if not, the reason. Cheap.
+   */
   NodeHealth health();
 
-  /** What a message survives once its sender has the acknowledgement. Cheap. */
+  /**
+   * Returns the failures that an acknowledged message survives. Cheap.
+   */
   Set<Mishap> survives();
 
-  /** How backups are made of the store while it runs; empty if its server does not make them. */
+  /**
+   * Returns the means to back up the running store; empty if the server cannot make backups.
+   */
   Optional<Snapshots> snapshots();
 
   /**
-   * Gauges and counters of all parts by name: {@code storage-}, {@code broker-} or the protocol's
-   * id before the part's own name. Cheap.
+   * Returns the gauges and counters of all components. Each name is prefixed with {@code storage-}, {@code broker-} or the protocol's id. Cheap.
    */
   SortedMap<String, Long> statistics();
 
   /**
-   * Finishes what was accepted, for at most the grace of the settings, then closes everything.
-   * Idempotent; a second caller waits for the first. Never throws.
+   * Completes the accepted requests within the configured grace period, then closes everything. Idempotent; a second caller waits for the first. Never throws.
    */
   @Override
   void close();

@@ -9,15 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for another server that sends clients to this one's address: they would find the brokers of
- * one of the two only. A killed server, such as this one before, seems there for the lease.
+ * Detects another server that advertises the same address as this server; clients would then reach only one of the two. A killed server, such as this server's previous process, stays registered until its lease expires.
  */
 record SameAddress(ServerRegister register, Duration lease) {
 
   private static final Logger log = LoggerFactory.getLogger(SameAddress.class);
   private static final int LOOKS = 20;
 
-  /** Returns when there is none; throws if one is there for longer than a killed server seems. */
+  /**
+   * Returns when no other server has the address. Throws if one is still registered after a full lease period.
+   */
   void refuse(String server, String address) {
     Optional<ServerState> other = other(server, address);
     other.ifPresent(it ->

@@ -3,15 +3,21 @@ package io.escrowmq.node;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** What operators change where systemd runs the server: its unit says where it may write. */
+/**
+ * Remedies for servers that run under systemd, whose unit restricts the writable directories.
+ */
 public final class ServiceUnit {
 
-  /** What the system says of a folder that the unit does not name. */
+  /**
+   * The operating system's error text for a directory that the unit does not allow.
+   */
   public static final String READ_ONLY = "Read-only file system";
 
   private ServiceUnit() {}
 
-  /** How the server may write to a folder that is read-only for it. */
+  /**
+   * Returns instructions for making a read-only directory writable for the server.
+   */
   public static String letWrite(@Nullable Path folder) {
     return "If systemd runs the server, add the lines '[Service]' and 'ReadWritePaths="
         + folder

@@ -17,9 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The figures of several shards as those of the server that serves them. What was counted stays
- * counted when its shard leaves: a counter that fell would look like one that began anew, and all
- * that the others had counted like new events. Thread-safe.
+ * Aggregates the statistics of several shards into those of their server. A shard's counts are kept after the shard moves away, because a decreasing counter would look like a reset and the other shards' counts would then look like new events. Thread-safe.
  */
 public final class ShardFigures<S> {
 
@@ -27,10 +25,14 @@ public final class ShardFigures<S> {
 
   private static final String COUNTER = "-total";
 
-  /** What engines count without saying so in its name. */
+  /**
+   * The engine counters whose names lack the counter suffix.
+   */
   private static final Set<String> COUNTERS = Set.of("storage-syncs", "storage-batches");
 
-  /** Each shard has all of these, or most: added up, one thing would count several times. */
+  /**
+   * Gauges that mostly count the same things on every shard. A sum would count them several times.
+   */
   private static final Set<String> SHARED =
       Set.of(
           "broker-topics",
@@ -42,7 +44,9 @@ public final class ShardFigures<S> {
           "storage-disk-used-percent",
           "storage-groups-written");
 
-  /** The shards' files are on one disk. */
+  /**
+   * Not summed, because the shards' files are on one disk.
+   */
   private static final String FREE = "storage-free-bytes";
 
   private final Function<S, Map<String, Long>> figures;
@@ -50,21 +54,29 @@ public final class ShardFigures<S> {
   private final Map<String, Long> left = new HashMap<>();
   private final List<Seen<S>> seen = new ArrayList<>();
 
-  /** What a shard says of itself while served here, and what it still can when it has left. */
+  /**
+   * Creates an aggregator from the statistics of a served shard and the statistics that remain available after the shard has moved away.
+   */
   ShardFigures(Function<S, Map<String, Long>> figures, Function<S, Map<String, Long>> lastFigures) {
     this.figures = figures;
     this.lastFigures = lastFigures;
   }
 
-  /** For the shards of a server. */
+  /**
+   * Creates an aggregator for the nodes of a server.
+   */
   public static ShardFigures<EscrowNode> ofNodes() {
     return new ShardFigures<>(EscrowNode::statistics, EscrowNode::lastStatistics);
   }
 
-  /** A shard and its counters at the last look. It is not kept alive by that. */
+  /**
+   * A weak reference to a shard, with the shard's counters at the last call.
+   */
   private record Seen<S>(WeakReference<S> shard, Map<String, Long> counted) {}
 
-  /** All figures of the shards that are served now, and of the others what they counted here. */
+  /**
+   * Returns the statistics of the served shards plus the counts of the shards that have moved away.
+   */
   synchronized SortedMap<String, Long> of(Collection<S> serving) {
     forgetAllBut(serving);
     SortedMap<String, Long> all = new TreeMap<>(left);
@@ -85,7 +97,7 @@ public final class ShardFigures<S> {
     try {
       return figures.apply(shard);
     } catch (StorageException e) {
-      log.debug("a shard's store does not say how it is; the others do", e);
+      log.debug("a shard's store provides no statistics; reporting the other shards", e);
       return lastFigures.apply(shard);
     }
   }
@@ -132,7 +144,9 @@ public final class ShardFigures<S> {
         || COUNTERS.contains(name);
   }
 
-  /** An age is that of the oldest, room is that of the disk, and the rest adds up. */
+  /**
+   * Combines two values: the maximum for ages and shared gauges, the minimum for free space, and the sum otherwise.
+   */
   private static long together(String name, long one, long other) {
     if (name.equals(FREE)) {
       return Math.min(one, other);

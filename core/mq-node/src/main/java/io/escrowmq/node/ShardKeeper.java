@@ -22,9 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this server's share of the shards: a thread extends leases several times per lease time,
- * takes shards that nobody has, gives some to a server that has fewer, and lets go of what was
- * lost. Nodes are opened and closed beside it, so that a slow one costs no lease.
+ * Manages this server's share of the shards. One thread renews the leases several times per lease period, acquires free shards, hands shards to less loaded servers, and abandons lost shards. Nodes are opened and closed on separate threads, so that a slow node does not delay a lease renewal.
  */
 final class ShardKeeper {
 
@@ -32,13 +30,19 @@ final class ShardKeeper {
   private static final int ROUNDS_PER_LEASE = 6;
   private static final int MOST_DOUBLINGS = 6;
 
-  /** Where no other server may be able to, this one tries again soon. */
+  /**
+   * If the store places the shards, no other server may be able to serve the shard, so retry soon.
+   */
   private static final int MOST_DOUBLINGS_IF_PLACED = 1;
 
-  /** A node that was lost has left its ports by then, unless a part of it hangs. */
+  /**
+   * The time within which the node of a lost shard releases its ports, unless a component hangs.
+   */
   private static final Duration FORMER_PATIENCE = Duration.ofSeconds(3);
 
-  /** A server stops serving on its own when so much of the lease has passed since it asked. */
+  /**
+   * A server stops serving when this fraction of the lease has elapsed since the last successful renewal request.
+   */
   private static final double TRUSTED_SHARE = 0.8;
 
   private final ClusterSettings settings;
@@ -47,7 +51,9 @@ final class ShardKeeper {
   private final ShardOpener opener;
   private final ShardPlacement placement;
 
-  /** By number; one that was lost stays until its node has ended, or the next one comes. */
+  /**
+   * By shard number. A lost shard stays until its node has stopped or the shard is acquired again.
+   */
   private final Map<Integer, OwnedShard> owned = new ConcurrentSkipListMap<>();
 
   private final Map<Integer, Failure> failures = new ConcurrentHashMap<>();
@@ -61,7 +67,9 @@ final class ShardKeeper {
     this(settings, store, time, opener, RouteAges.CLIENTS_ASK_WITHIN);
   }
 
-  /** For clients whose routes may be so old. */
+  /**
+   * Creates a manager for clients whose routes may be up to the given age.
+   */
   ShardKeeper(
       ClusterSettings settings,
       SharedStore store,
@@ -79,12 +87,16 @@ final class ShardKeeper {
     store.onChange(wakeUp::release);
   }
 
-  /** An opening that failed, and until when the shard is left to others. */
+  /**
+   * A failure to open a shard, and the time until which the shard is left to other servers.
+   */
   private record Failure(RuntimeException reason, int times, long untilNanos) {}
 
   private enum Phase {
     KEEPING,
-    /** Leases are still extended, nothing new is taken. */
+    /**
+     * Leases are still renewed, but no shard is acquired.
+     */
     STOPPING,
     OVER
   }
@@ -94,7 +106,9 @@ final class ShardKeeper {
     EscrowNode open(OwnedShard shard);
   }
 
-  /** The cluster as last seen; {@code trouble} says why it could not be looked at, if so. */
+  /**
+   * The last known state of the cluster. {@code trouble} is the reason why the state could not be refreshed, or empty.
+   */
   record ClusterView(List<ShardState> shards, List<ServerState> servers, String trouble) {}
 
   ClusterView view() {
@@ -110,12 +124,16 @@ final class ShardKeeper {
     return known == null || known.isLost() ? null : known;
   }
 
-  /** Why a shard could not be opened here, if that is so. */
+  /**
+   * Returns the failure of a shard that could not be opened here, or null.
+   */
   @Nullable RuntimeException openFailure() {
     return failures.values().stream().findFirst().map(Failure::reason).orElse(null);
   }
 
-  /** One round, and the opening of what it took, in this thread; then they go on by themselves. */
+  /**
+   * Runs the first round and waits until the acquired shards are open, then starts the background thread.
+   */
   void start(String address) {
     self = new ServerState(settings.serverName(), address, "", true);
     List<Thread> opening = round();
@@ -124,13 +142,17 @@ final class ShardKeeper {
     Thread.ofPlatform().daemon().name("shard-keeper").start(this::keep);
   }
 
-  /** Tells the others where the admin API of this server is. */
+  /**
+   * Announces the address of this server's admin API to the other servers.
+   */
   void reachableAt(String http) {
     self = new ServerState(self.name(), self.address(), http, true);
     wakeUp.release();
   }
 
-  /** As {@link EscrowCluster#drain} says. */
+  /**
+   * See {@link EscrowCluster#drain}.
+   */
   void drain(boolean wanted) {
     placement.drain(wanted);
     wakeUp.release();
@@ -140,7 +162,9 @@ final class ShardKeeper {
     return placement.isDrained();
   }
 
-  /** Closes every node and gives every shard back. */
+  /**
+   * Closes every node and releases every shard.
+   */
   void stop(Duration grace) {
     phase = Phase.STOPPING;
     List<Thread> closing = new ArrayList<>();
@@ -156,7 +180,7 @@ final class ShardKeeper {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (StorageException e) {
-      log.info("the others will notice when the lease runs out: {}", e.getMessage());
+      log.info("could not deregister; the other servers will notice when the lease expires: {}", e.getMessage());
     }
   }
 
@@ -184,11 +208,13 @@ final class ShardKeeper {
       }
       view = new ClusterView(view.shards(), view.servers(), String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      log.error("a round of the shard keeper failed", e);
+      log.error("a round of shard lease management failed", e);
     }
   }
 
-  /** Extends, looks, balances. Gives the threads that open what was taken. */
+  /**
+   * Renews the leases, refreshes the cluster view and rebalances. Returns the threads that are opening newly acquired shards.
+   */
   private List<Thread> round() {
     long asked = time.nanos();
     boolean failing =
@@ -213,7 +239,7 @@ final class ShardKeeper {
     for (ShardState shard : now.shards()) {
       boolean mine = shard.server().equals(settings.serverName());
       if (mine && owned(shard.shard()) == null) {
-        // Left over from an opening that failed while the store was away.
+        // Left over from a failed open while the store was unavailable.
         store.leases().release(new ShardLease(shard.shard(), shard.server(), shard.epoch()));
       }
     }
@@ -232,8 +258,7 @@ final class ShardKeeper {
   }
 
   /**
-   * Another server may have it by now, or this one in a new epoch. The store refuses whatever the
-   * node here still does, so nobody waits for its end.
+   * The shard may already belong to another server, or to this server in a new epoch. The store fences the old node, so there is no need to wait for its shutdown.
    */
   private void lose(OwnedShard shard) {
     shard.lose();
@@ -250,7 +275,7 @@ final class ShardKeeper {
           if (node != null) {
             node.abandon();
             owned.remove(lost.shard(), lost);
-          } // else it is being started, and who starts it ends it
+          } // otherwise the node is starting, and the opening thread will close it
         });
   }
 
@@ -316,7 +341,9 @@ final class ShardKeeper {
     return opening;
   }
 
-  /** The fullest server gives a shard to one that has two less, or fewer. */
+  /**
+   * The most loaded server releases a shard if another server has at least two fewer.
+   */
   private void giveUpOne(Map<String, Integer> load) {
     int mine = load.getOrDefault(settings.serverName(), 0);
     int least = load.values().stream().mapToInt(Integer::intValue).min().orElse(0);
@@ -345,8 +372,7 @@ final class ShardKeeper {
         () -> {
           if (before != null && !before.awaitSilence(FORMER_PATIENCE)) {
             log.warn(
-                "what served shard {} here before hangs, and may keep its port: clients may have to"
-                    + " ask for another one",
+                "the previous node of shard {} hangs and may keep its port: clients may" + " have to look up another port",
                 shard.shard());
           }
           try {
@@ -356,7 +382,7 @@ final class ShardKeeper {
             if (shard.isLost()) {
               node.abandon();
             } else if (shard.closing()) {
-              node.close(); // given back meanwhile
+              node.close(); // released in the meantime
             }
           } catch (RuntimeException e) {
             cannotOpen(shard, e);
@@ -389,7 +415,9 @@ final class ShardKeeper {
     return cause != null;
   }
 
-  /** That is no fault of this server, which may have it again at once. */
+  /**
+   * A lost lease is not an open failure, so this server may acquire the shard again immediately.
+   */
   private boolean isLost(OwnedShard shard) {
     try {
       return shard.isLost() || !store.leases().renew(shard.lease(), "", settings.lease());
@@ -398,7 +426,9 @@ final class ShardKeeper {
     }
   }
 
-  /** Each failure leaves the shard to others for twice as long as the one before. */
+  /**
+   * Each failure doubles the time for which the shard is left to other servers.
+   */
   private Failure failed(RuntimeException reason, @Nullable Failure before) {
     int most = store.placesShards() ? MOST_DOUBLINGS_IF_PLACED : MOST_DOUBLINGS;
     int times = before == null ? 0 : Math.min(before.times() + 1, most);
@@ -432,7 +462,7 @@ final class ShardKeeper {
     try {
       store.leases().release(shard.lease());
     } catch (StorageException e) {
-      log.info("shard {} is free when its lease runs out: {}", shard.shard(), e.getMessage());
+      log.info("could not release shard {}; it becomes free when its lease expires: {}", shard.shard(), e.getMessage());
     }
   }
 

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Which shards a server leaves or gives to others. For the thread of its {@link ShardKeeper}. */
+/**
+ * Decides which shards a server leaves or hands over to other servers. Used by the thread of the {@link ShardKeeper}.
+ */
 final class ShardPlacement {
 
   private final SharedStore store;
@@ -17,7 +19,9 @@ final class ShardPlacement {
   private final Map<Integer, Integer> freeRounds = new ConcurrentHashMap<>();
   private volatile boolean drained;
 
-  /** A free shard is left to others for {@code patience} rounds. */
+  /**
+   * Creates a placement that leaves a free shard to other servers for {@code patience} rounds.
+   */
   ShardPlacement(SharedStore store, String server, RouteAges routes, int patience) {
     this.store = store;
     this.server = server;
@@ -25,7 +29,9 @@ final class ShardPlacement {
     this.patience = patience;
   }
 
-  /** Whether this server is to be without shards; from any thread. */
+  /**
+   * Sets whether this server is drained. May be called from any thread.
+   */
   void drain(boolean wanted) {
     drained = wanted;
   }
@@ -34,7 +40,9 @@ final class ShardPlacement {
     return drained;
   }
 
-  /** What there is; told in each round. */
+  /**
+   * Records the current shard states. Called in each round.
+   */
   void look(List<ShardState> shards) {
     routes.look(shards);
     shards.stream()
@@ -42,15 +50,16 @@ final class ShardPlacement {
         .forEach(shard -> freeRounds.remove(shard.shard()));
   }
 
-  /** Asked in each round for a free shard; {@code hasMore} if another server has fewer shards. */
+  /**
+   * Whether to leave a free shard to other servers. Called in each round; {@code hasMore} is true if another server has fewer shards.
+   */
   boolean isForOthers(int shard, boolean hasMore) {
     boolean nobodyElseTakesIt = freeRounds.merge(shard, 1, Integer::sum) > patience;
     return (drained || hasMore) && !nobodyElseTakesIt && !store.placesShards();
   }
 
   /**
-   * Whether a shard that is served here is to go to another server now: when clients know where all
-   * the others are, which they use meanwhile, or at once if it takes no messages here.
+   * Whether a locally served shard should move to another server. The move waits until clients know the addresses of all other shards, which they use in the meantime, unless the shard rejects messages here.
    */
   boolean isToGo(int shard, List<ServerState> servers) {
     if (!routes.areKnownWithout(shard) && !takesNoMessages(shard)) {

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Moves the data of a stopped server into an empty store of any engine: verifies the source, copies
- * everything, opens the target again and compares it with the source. Only then may a server open
- * the target. Neither store forgets anything meanwhile. One run; blocks.
+ * Copies the data of a stopped server into an empty store of any engine: verifies the source, copies everything, reopens the target and compares it with the source. A server can open the target only after the comparison. Retention is disabled in both stores meanwhile. Single-use and blocking.
  */
 public final class StorageCopy {
 
-  /** What to do with a target that was not filled to the end. */
+  /**
+   * The remedy for an incomplete target.
+   */
   static final String REMEDY =
       "Delete what is in it (the files of that directory; for jdbc the mq_ tables of its schema)"
           + " and run the command again ('./mq storage copy' or './mq restore'); the source is whole.";
@@ -33,34 +33,44 @@ public final class StorageCopy {
   private final StorageContext context;
 
   /**
-   * A store with the settings that its server has, and a name for people, without a password. Where
-   * servers keep several shards in one directory, it is the one with this number; {@link
-   * #ONLY_SHARD} stands for the only one, and for the first one of a store to be.
+   * A store, given by its server's settings and a display name without a password. If the directory holds several shards, {@code shard} selects one; {@link #ONLY_SHARD} selects the only shard, or the first shard of a new store.
    */
   public record Side(String type, StorageSettings settings, String name, int shard) {
 
-    /** The one shard that is there. */
+    /**
+     * Selects the only existing shard.
+     */
     public static final int ONLY_SHARD = -1;
 
-    /** A store that is all there is in its place. */
+    /**
+     * Creates the location of a store that has no other shards beside it.
+     */
     public Side(String type, StorageSettings settings, String name) {
       this(type, settings, name, ONLY_SHARD);
     }
 
-    /** The same with another shard. */
+    /**
+     * Returns a copy for another shard.
+     */
     public Side withShard(int other) {
       return new Side(type, settings, name, other);
     }
   }
 
-  /** Hears what is done. */
+  /**
+   * Receives the progress of a copy.
+   */
   public interface Progress extends CopyListener {
 
-    /** The next part of the work begins. */
+    /**
+     * Reports the start of the next phase.
+     */
     void begins(String what);
   }
 
-  /** Not begun yet; {@code acceptDegraded} copies although the source's engine wants attention. */
+  /**
+   * Creates a copy without starting it. {@code acceptDegraded} allows copying from a source whose engine is degraded.
+   */
   public StorageCopy(Side from, Side to, boolean acceptDegraded, StorageContext context) {
     this.from = from;
     this.to = to;
@@ -68,7 +78,9 @@ public final class StorageCopy {
     this.context = context;
   }
 
-  /** Copies and compares; throws if that is not possible, or the copy is not equal. */
+  /**
+   * Copies and compares. Throws if the copy is impossible or differs from the source.
+   */
   public CopyFigures run(Progress progress) {
     if (from.type().equals(to.type())
         && from.name().equals(to.name())
@@ -90,11 +102,11 @@ public final class StorageCopy {
       if (!OfflineStore.take(from, source, to)) {
         copy(source, progress);
       }
-      // Opened again, so that what is compared is what a server would find.
+      // Reopen the target, so that the comparison sees the data that a server would see.
       try (Storage target = OfflineStore.open(to, context)) {
         if (CopyMark.of(target).isEmpty()) {
           CopyMark.set(
-              target, from.name()); // files came as they were, and are compared like others
+              target, from.name()); // adopted files are compared like any other copy
         }
         progress.begins("comparing " + to.name() + " with " + from.name());
         CopyFigures same = copying(() -> new StoreComparison(source, target, progress).run());

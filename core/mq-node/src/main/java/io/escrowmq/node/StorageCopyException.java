@@ -3,7 +3,9 @@ package io.escrowmq.node;
 import io.escrowmq.spi.storage.OwnCommand;
 import org.jspecify.annotations.Nullable;
 
-/** Data was not copied from one store to another: why, and what to do next. */
+/**
+ * Thrown when a copy between stores fails. Carries the reason and a remedy.
+ */
 public final class StorageCopyException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -11,17 +13,27 @@ public final class StorageCopyException extends RuntimeException {
   private final Reason reason;
   private final String remedy;
 
-  /** What kept the copy from being made. */
+  /**
+   * The reason why the copy failed.
+   */
   public enum Reason {
-    /** There is nothing to copy from. */
+    /**
+     * The source does not exist.
+     */
     NO_SOURCE,
-    /** A store is in use, not empty, not in order, or cannot be opened: nothing was written. */
+    /**
+     * A store is in use, not empty, unhealthy or cannot be opened; nothing was written.
+     */
     NOT_USABLE,
-    /** The copy broke off, or is not equal: the target is of no use. */
+    /**
+     * The copy was aborted or differs from the source; the target is unusable.
+     */
     FAILED
   }
 
-  /** The remedy says what to do next, in a sentence or two. */
+  /**
+   * Creates an exception with a remedy of one or two sentences.
+   */
   public StorageCopyException(
       Reason reason, String message, String remedy, @Nullable Throwable cause) {
     super(message, cause);

@@ -8,21 +8,24 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * What a node is placed in, so that tests can replace the world.
- *
- * @param storage clock and disk, for the broker and the protocols too
- * @param timers makes what wakes the broker; it goes by the same clock
- * @param door gives protocols what they find in place of the broker
+ * The environment of a node, which tests can replace.
+ * @param storage the clock and the disk, also used by the broker and the protocols
+ * @param timers creates the broker's scheduler, which must use the same clock
+ * @param door wraps the broker services that protocols receive
  */
 public record Surroundings(
     StorageContext storage, Supplier<Scheduler> timers, UnaryOperator<BrokerServices> door) {
 
-  /** The machine's own clock and disk. */
+  /**
+   * Returns the environment with the system clock and the real disk.
+   */
   public static Surroundings ofMachine() {
     return of(StorageContext.system());
   }
 
-  /** Another clock that does not leap, or another disk. */
+  /**
+   * Returns an environment with another disk, or with another clock that does not jump.
+   */
   public static Surroundings of(StorageContext storage) {
     return new Surroundings(storage, ThreadScheduler::new, broker -> broker);
   }

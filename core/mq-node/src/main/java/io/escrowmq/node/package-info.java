@@ -1,15 +1,5 @@
 /**
- * One EscrowMQ node in plain Java: an engine and protocols found through {@link
- * java.util.ServiceLoader}, the broker between them, and their life cycle.
- *
- * <p>Start at {@link io.escrowmq.node.EscrowNode}. A test or an application embeds a node with
- * {@code EscrowNode.start(NodeSettings.defaults(directory))}; the server wraps the same class in
- * configuration, health and metrics. {@link io.escrowmq.node.NodeStartException} is how a node says
- * why it does not start and what to do.
- *
- * <p>{@link io.escrowmq.node.EscrowCluster} is the other way to start: one of several servers on a
- * shared store. {@link io.escrowmq.node.ShardKeeper} keeps its leases; each shard it owns is an
- * {@code EscrowNode}.
+ * One EscrowMQ node in plain Java: an engine and protocols discovered through {@link java.util.ServiceLoader}, the broker between them, and their life cycle. <p>Start at {@link io.escrowmq.node.EscrowNode}. A test or an application embeds a node with {@code EscrowNode.start(NodeSettings.defaults(directory))}; the server adds configuration, health and metrics to the same class. A {@link io.escrowmq.node.NodeStartException} gives the reason and the remedy for a failed start. <p>{@link io.escrowmq.node.EscrowCluster} starts one of several servers on a shared store instead. {@link io.escrowmq.node.ShardKeeper} manages that server's leases, and each owned shard is an {@code EscrowNode}.
  */
 @NullMarked
 package io.escrowmq.node;

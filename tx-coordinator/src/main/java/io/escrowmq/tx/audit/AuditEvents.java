@@ -10,15 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads records of the audit trail. Texts that one does not have are empty, numbers -1. */
+/**
+ * Parses records of the audit trail. Missing strings are empty, and missing numbers are -1.
+ */
 public final class AuditEvents {
 
   private AuditEvents() {}
 
   /**
-   * Reads a message of the audit topic. Where the message of the transaction is, it does not say.
-   *
-   * @throws IllegalArgumentException if it is not an audit record
+   * Parses a message of the audit topic. The result does not include the offset of the transaction's message.
+   * @throws IllegalArgumentException if the message is not an audit record
    */
   static AuditEvent of(Message message) {
     Map<String, Object> fields = AuditJson.read(UTF_8.decode(message.body()).toString());
@@ -39,7 +40,9 @@ public final class AuditEvents {
         fields);
   }
 
-  /** The same with the offset of the message that the decision made visible. */
+  /**
+   * Returns a copy with the offset of the message that the decision made visible.
+   */
   public static AuditEvent withOffset(AuditEvent event, long queueOffset) {
     return new AuditEvent(
         event.auditOffset(),
@@ -57,7 +60,9 @@ public final class AuditEvents {
         event.more());
   }
 
-  /** Whether a message of the transaction was for the topic; it may have several. */
+  /**
+   * Whether any message of the transaction was for the topic.
+   */
   public static boolean isFor(AuditEvent event, String topic) {
     return topicOf(event.queue()).equals(topic)
         || (event.more().get("holds") instanceof List<?> holds
@@ -67,7 +72,9 @@ public final class AuditEvents {
                         && topicOf("" + fields.get("queue")).equals(topic)));
   }
 
-  /** A number that only some events have. */
+  /**
+   * Returns a numeric field that only some events have.
+   */
   public static long number(AuditEvent event, String field) {
     return number(event.more(), field);
   }

@@ -32,9 +32,8 @@ public final class AuditJson {
   private AuditJson() {}
 
   /**
-   * The fields of the object.
-   *
-   * @throws IllegalArgumentException if the text is not one JSON object
+   * Returns the fields of the object.
+   * @throws IllegalArgumentException if the text is not exactly one JSON object
    */
   public static Map<String, Object> read(String text) {
     try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {

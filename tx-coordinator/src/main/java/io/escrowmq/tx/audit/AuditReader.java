@@ -23,8 +23,7 @@ public record AuditReader(Storage storage) {
   private static final int PAGE_BYTES = 1 << 20;
 
   /**
-   * @param next where to go on: the next offset to read, or going backwards the offset below which
-   *     to go on; empty if that was all
+   * @param next the offset from which to continue: the next offset to read or, when reading backwards, the exclusive upper bound; empty at the end
    */
   public record Page(List<AuditEvent> records, Optional<Long> next) {}
 
@@ -32,16 +31,17 @@ public record AuditReader(Storage storage) {
     return storage.log().bounds(AuditTrail.QUEUE);
   }
 
-  /** First record at or after the time, or the end. */
+  /**
+   * Returns the offset of the first record at or after the time, or the end offset.
+   */
   public long offsetAt(long timeMs) {
     return storage.log().offsetAt(AuditTrail.QUEUE, timeMs);
   }
 
   /**
-   * Records from the offset on, oldest first.
-   *
-   * @param endOffset exclusive
-   * @param look most records looked at, whether wanted or not
+   * Reads records from the offset on, oldest first.
+   * @param endOffset the end, exclusive
+   * @param look the maximum number of records to scan, whether they match or not
    */
   public Page forward(
       long fromOffset, long endOffset, int limit, int look, Predicate<AuditEvent> wanted) {
@@ -67,9 +67,8 @@ public record AuditReader(Storage storage) {
   }
 
   /**
-   * Records below the offset, newest first.
-   *
-   * @param look most records looked at, whether wanted or not
+   * Reads records below the offset, newest first.
+   * @param look the maximum number of records to scan, whether they match or not
    */
   public Page backward(
       long belowOffset, long minOffset, int limit, int look, Predicate<AuditEvent> wanted) {
@@ -95,15 +94,21 @@ public record AuditReader(Storage storage) {
     return new Page(found, at > floor ? Optional.of(at) : Optional.empty());
   }
 
-  /** Some records that a look-up found, newest first. */
+  /**
+   * One page of the records that a lookup found, newest first.
+   */
   public record Found(List<AuditEvent> records, Optional<Bytes> continuation) {}
 
-  /** Records with the key, which is a handle or a message's unique key. */
+  /**
+   * Returns the records with the key, which is a handle or a message's unique key.
+   */
   public Found byKey(String key, int limit, Optional<Bytes> continuation) {
     return byKey(key, 0, Long.MAX_VALUE, limit, continuation);
   }
 
-  /** Records with the key that were stored in this millisecond, newest first. */
+  /**
+   * Returns the records with the key that were stored in the given millisecond, newest first.
+   */
   public List<AuditEvent> byKeyAt(String key, long storedAtMs, int limit) {
     return byKey(key, storedAtMs, storedAtMs, limit, Optional.empty()).records();
   }
@@ -126,7 +131,9 @@ public record AuditReader(Storage storage) {
     return new Found(records, answer.continuation());
   }
 
-  /** All records of a stretch: a read may end early, at its bound on bytes. */
+  /**
+   * Reads all records of an offset range. A single read may end early at its byte limit.
+   */
   private List<AuditEvent> between(long from, long end) {
     List<AuditEvent> all = new ArrayList<>();
     long at = from;
@@ -144,7 +151,7 @@ public record AuditReader(Storage storage) {
   private List<AuditEvent> read(long from, int count) {
     List<AuditEvent> records = new ArrayList<>();
     long next = from;
-    // A page of nothing but unreadable messages must not look like the end.
+    // A page that has only unreadable messages must not be mistaken for the end.
     while (records.isEmpty()) {
       try (MessageBatch batch =
           storage.log().read(AuditTrail.QUEUE, next, new ReadLimits(count, PAGE_BYTES))) {
@@ -164,7 +171,7 @@ public record AuditReader(Storage storage) {
     try {
       records.add(AuditEvents.of(message));
     } catch (IllegalArgumentException e) {
-      // Somebody else's message, or a newer version's: the others are still worth something.
+      // A foreign message, or one from a newer version. The other records are still useful.
       log.warn("Message {} of {} is skipped", message.queueOffset(), AuditTrail.QUEUE, e);
     }
   }

@@ -20,10 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The audit record of a transaction: an ordinary message on a system topic, written in the same
- * atomic batch as what it tells about. The body is one JSON object ({@code
- * docs/formats/transaction-audit.md}); KEYS are the handle and the message's unique key; the tag is
- * the event.
+ * Builds the audit records of transactions. A record is an ordinary message on a system topic, written in the same atomic batch as the change that it describes. The body is one JSON object ({@code docs/formats/transaction-audit.md}), KEYS are the handle and the message's unique key, and the tag is the event.
  */
 public final class AuditTrail {
 
@@ -33,10 +30,14 @@ public final class AuditTrail {
 
   private AuditTrail() {}
 
-  /** The field with the keys of the message; the record is found by them, too. */
+  /**
+   * The field with the message's keys, by which the record can also be found.
+   */
   public static final String KEYS = "keys";
 
-  /** What an audit record tells about. */
+  /**
+   * The kind of event that an audit record describes.
+   */
   public enum Event {
     DECIDED,
     CONFLICT,
@@ -48,23 +49,29 @@ public final class AuditTrail {
     RULES
   }
 
-  /** The handle in records that are about no transaction. */
+  /**
+   * The handle in records that do not refer to a transaction.
+   */
   private static final String NO_HANDLE = new Handle(0, 0).toString();
 
   /**
-   * @param before the changes that the group or topic had, as a JSON object
-   * @param after those it has now
+   * @param before the previous overrides of the group or topic, as a JSON object
+   * @param after the new overrides
    */
   public record RuleChange(
       Scope scope, String name, String before, String after, String operator) {}
 
-  /** A field's value that is JSON already. */
+  /**
+   * A field value that is already JSON.
+   */
   public record Json(String text) {}
 
   /** The fields that all events share. */
   public record Subject(String handle, String producerGroup, String uniqueKey, String queue) {}
 
-  /** Who changed when which rules, from what to what. KEYS is what the rules are about. */
+  /**
+   * Returns the record of a rule change, with the operator, the time, and the old and new rules. KEYS is the name of the group or topic.
+   */
   public static Mutation.Append ruleChange(RuleChange change, long nowMs) {
     String group = change.scope() == Scope.GROUP ? change.name() : "";
     Map<String, Object> more = new TreeMap<>();
@@ -94,7 +101,9 @@ public final class AuditTrail {
     return record(event, keys, nowMs, body(event, subject, decider, nowMs, more));
   }
 
-  /** Made with every decision, so without a map in between, and with each name in one piece. */
+  /**
+   * Runs for every decision, so it avoids an intermediate map and appends each field name as one literal.
+   */
   private static String body(
       Event event, Subject subject, DecisionMaker decider, long nowMs, Map<String, Object> more) {
     StringBuilder body = new StringBuilder(512).append("{\"v\":").append(VERSION);
@@ -131,7 +140,9 @@ public final class AuditTrail {
             .build());
   }
 
-  /** Property values and words of KEYS may hold neither blanks nor the text form's separators. */
+  /**
+   * Replaces spaces and control characters, because property values and the entries of KEYS may contain neither spaces nor the separators of the properties' text form.
+   */
   public static String word(String text) {
     int plain = 0;
     while (plain < text.length() && text.charAt(plain) > ' ') {
@@ -145,7 +156,9 @@ public final class AuditTrail {
     return out.toString();
   }
 
-  /** An object of texts, numbers, truth values, lists and further objects. */
+  /**
+   * Writes a JSON object of strings, numbers, booleans, lists and nested objects.
+   */
   public static String json(Map<String, ?> fields) {
     StringBuilder out = new StringBuilder(256).append('{');
     fields.forEach((name, value) -> {

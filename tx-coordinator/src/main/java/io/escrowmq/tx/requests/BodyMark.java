@@ -6,11 +6,10 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * Tells bodies apart that one group sends under one unique key.
- *
- * @param length in bytes
- * @param crc32 a checksum
- * @param crc32c another one
+ * Distinguishes the bodies that one group sends under one unique key.
+ * @param length the length in bytes
+ * @param crc32 the CRC-32 checksum
+ * @param crc32c the CRC-32C checksum
  */
 public record BodyMark(int length, int crc32, int crc32c) {
 
@@ -18,7 +17,9 @@ public record BodyMark(int length, int crc32, int crc32c) {
     return of(body, sum(new CRC32(), body));
   }
 
-  /** The same where its CRC-32 is known. */
+  /**
+   * Returns the fingerprint of a body whose CRC-32 is already known.
+   */
   public static BodyMark of(ByteBuffer body, int crc32) {
     return new BodyMark(body.remaining(), crc32, sum(new CRC32C(), body));
   }

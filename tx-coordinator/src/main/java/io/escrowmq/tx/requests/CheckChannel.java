@@ -6,35 +6,27 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The way to producers; the broker implements it. Thread-safe. When a producer connects or
- * announces its group, the broker calls {@code TransactionCoordinator.memberArrived}.
+ * The channel for check-backs to producers, which the broker implements. Thread-safe. When a producer connects or announces its group, the broker calls {@code TransactionCoordinator.memberArrived}.
  */
 public interface CheckChannel {
 
-  /** True if an instance of the producer group is connected now. Cheap, never blocks. */
+  /**
+   * Whether an instance of the producer group is currently connected. Cheap, and never blocks.
+   */
   boolean reachable(String producerGroup);
 
   /**
-   * Sends the question to one live member of the group. Does not wait for the answer, which comes
-   * as a {@link DecisionRequest} of kind {@link DecisionMaker.Kind#CHECK_ANSWER}.
-   *
-   * <p>Choice of the member: {@link Question#preferredClientId()} if it is connected and is not the
-   * one to avoid; else any other in turn; the one to avoid only if it is alone.
-   *
-   * @return {@link Asked.Written} once the question was written to the connection, {@link
-   *     Asked.Busy} if every member has had its share of questions for now, {@link
-   *     Asked.NotWritten} if there was no connection or the write failed. Completing exceptionally
-   *     means the same as not written, and is logged.
+   * Sends the check-back to one live member of the group. Does not wait for the response, which arrives as a {@link DecisionRequest} of kind {@link DecisionMaker.Kind#CHECK_ANSWER}. <p>The member is {@link Question#preferredClientId()} if that client is connected and is not the one to avoid; otherwise any other member, round-robin. The client to avoid is used only if it is the only member.
+   * @return {@link Asked.Written} once the check-back was written to the connection, {@link Asked.Busy} if every member has reached its rate limit, {@link Asked.NotWritten} if there was no connection or the write failed. An exceptional completion is logged and treated as not written.
    */
   CompletionStage<Asked> ask(Question question);
 
   /**
-   * A question about one transaction.
-   *
+   * A check-back request for one transaction.
    * @param message the held message as it would become visible
-   * @param attempt 1 for the first question that reaches a producer
+   * @param attempt the number of the attempt; 1 for the first check-back that reaches a producer
    * @param preferredClientId the instance that sent the half message
-   * @param avoidClientId an instance that was asked and did not answer
+   * @param avoidClientId an instance that received a check-back and did not respond
    */
   record Question(
       Handle handle,
@@ -44,19 +36,29 @@ public interface CheckChannel {
       String preferredClientId,
       Optional<String> avoidClientId) {}
 
-  /** Whether a question left. */
+  /**
+   * The result of sending a check-back.
+   */
   sealed interface Asked {
 
-    /** Written to a live connection of this instance. Counts as an attempt. */
+    /**
+     * The check-back was written to a live connection of this instance. Counts as an attempt.
+     */
     record Written(String clientId) implements Asked {}
 
-    /** As written, and the one that was asked wants to be left alone for this time. */
+    /**
+     * Counts as written, and the recipient requests that the next check-back wait for the given time.
+     */
     record Later(String clientId, Duration after) implements Asked {}
 
-    /** Everybody there was asked enough for now. Does not count; tried again soon. */
+    /**
+     * All connected members have reached their rate limit. Does not count as an attempt, and is retried soon.
+     */
     record Busy() implements Asked {}
 
-    /** Nobody got it. Does not count. */
+    /**
+     * No member received the check-back. Does not count as an attempt.
+     */
     record NotWritten() implements Asked {}
   }
 }

@@ -1,41 +1,52 @@
 package io.escrowmq.tx.requests;
 
 /**
- * Who wants a transaction decided, for the audit record.
- *
- * @param kind by which way
- * @param identity client id, user name or rule name; not empty
- * @param reason free text, may be empty
+ * The originator of a decision, for the audit record.
+ * @param kind the way in which the decision arrived
+ * @param identity a client id, user name or rule name; not empty
+ * @param reason free text, which may be empty
  */
 public record DecisionMaker(Kind kind, String identity, String reason) {
 
   public enum Kind {
-    /** The producer said so by itself. */
+    /**
+     * The producer decided without a check-back.
+     */
     PRODUCER,
-    /** A member of the producer group answered a question of ours. */
+    /**
+     * A member of the producer group answered a check-back.
+     */
     CHECK_ANSWER,
     /** A service of the producer group answered over HTTP. */
     HTTP_CHECK,
-    /** The journal table of the producer group's database says so. */
+    /**
+     * The journal table in the producer group's database gave the result.
+     */
     SQL_CHECK,
-    /** The producer group looked by itself what is open, and answered. */
+    /**
+     * The producer group polled for its open transactions and decided.
+     */
     PULL_CHECK,
-    /** A person, or a tool on behalf of one. */
+    /**
+     * An operator, or a tool on an operator's behalf.
+     */
     OPERATOR,
     /** The coordinator, following a configured rule. */
     POLICY
   }
 
   /**
-   * @param clientId empty if it is not known: then the group stands for it
-   * @param fromCheck true if it answers a question
+   * @param clientId empty if unknown, in which case the group's name is used
+   * @param fromCheck true if the decision answers a check-back
    */
   public static DecisionMaker member(String clientId, String producerGroup, boolean fromCheck) {
     String identity = clientId.isEmpty() ? producerGroup : clientId;
     return new DecisionMaker(fromCheck ? Kind.CHECK_ANSWER : Kind.PRODUCER, identity, "");
   }
 
-  /** True if this answers for the producer group that sent the half message. */
+  /**
+   * Whether the decision answers a check on behalf of the producer group that sent the half message.
+   */
   public boolean answersForGroup() {
     return switch (kind) {
       case CHECK_ANSWER, HTTP_CHECK, SQL_CHECK, PULL_CHECK -> true;
@@ -43,7 +54,9 @@ public record DecisionMaker(Kind kind, String identity, String reason) {
     };
   }
 
-  /** An operator, with the reason given. */
+  /**
+   * Returns an operator with the given reason.
+   */
   public static DecisionMaker operator(String user, String reason) {
     return new DecisionMaker(Kind.OPERATOR, user, reason);
   }

@@ -8,17 +8,13 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * A wish to decide a transaction, of one message or of several, whoever has it.
- *
- * @param producerGroup compared with the group that began the transaction, except for {@link
- *     DecisionMaker.Kind#OPERATOR} and {@link DecisionMaker.Kind#POLICY}
- * @param decision empty: the producer does not know yet
- * @param named for a commit of several messages, the numbers of those that become visible: all of
- *     them must be there, and what was added beside them is dropped. Empty: whatever was added.
- *     Means nothing for a rollback
- * @param decider who says so
- * @param awaited false if nobody waits for the outcome: then the store may take its time
- * @param approval asked before anything happens; empty for whoever may decide about everything
+ * A request from any source to decide a single-message or multi-message transaction.
+ * @param producerGroup compared with the group that began the transaction, except for {@link DecisionMaker.Kind#OPERATOR} and {@link DecisionMaker.Kind#POLICY}
+ * @param decision empty if the producer does not know the outcome yet
+ * @param named for a multi-message commit, the sequence numbers of the messages that become visible; all of them must have been added, and any other added messages are discarded. If empty, all added messages are committed. Ignored for a rollback
+ * @param decider the originator of the decision
+ * @param awaited false if no caller waits for the outcome, so that the store may delay the write
+ * @param approval the permission check, which runs before anything else; empty for callers that may decide any transaction
  */
 public record DecisionRequest(
     Handle handle,
@@ -32,7 +28,9 @@ public record DecisionRequest(
   private static final Optional<Decision> COMMIT = Optional.of(Decision.COMMIT);
   private static final Optional<Decision> ROLLBACK = Optional.of(Decision.ROLLBACK);
 
-  /** A decision by somebody who may decide about everything, and waits for the outcome. */
+  /**
+   * Creates the request of a caller that may decide any transaction and waits for the outcome.
+   */
   public DecisionRequest(
       Handle handle, String producerGroup, Decision decision, DecisionMaker decider) {
     this(
@@ -45,7 +43,9 @@ public record DecisionRequest(
         Optional.empty());
   }
 
-  /** A producer's word about its half message; both numbers of its handle are 0 or greater. */
+  /**
+   * Converts a producer's END request for a half message. Both numbers of its handle must be 0 or greater.
+   */
   public static DecisionRequest of(
       TransactionServices.EndRequest request, Optional<Approval> approval) {
     return new DecisionRequest(
@@ -58,7 +58,9 @@ public record DecisionRequest(
         approval);
   }
 
-  /** A producer's word about several messages. */
+  /**
+   * Converts a producer's END request for a multi-message transaction.
+   */
   public static DecisionRequest of(Handle transaction, JointServices.EndRequest request) {
     return new DecisionRequest(
         transaction,
@@ -70,7 +72,9 @@ public record DecisionRequest(
         Optional.empty());
   }
 
-  /** How a transaction ends by a producer's word; empty if the producer does not know yet. */
+  /**
+   * Converts a producer's decision. Returns empty if the producer does not know the outcome yet.
+   */
   public static Optional<Decision> meant(TransactionServices.Decision word) {
     return switch (word) {
       case COMMIT -> COMMIT;

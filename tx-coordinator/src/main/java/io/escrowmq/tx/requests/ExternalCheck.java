@@ -5,39 +5,51 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Finds out without a connected producer what became of a local transaction: asks a service, or a
- * database. Thread-safe.
+ * Determines the outcome of a local transaction without a connected producer, by querying a service or a database. Thread-safe.
  */
 public interface ExternalCheck extends AutoCloseable {
 
-  /** By which way it decides. */
+  /**
+   * Returns the kind under which this check's decisions are recorded.
+   */
   DecisionMaker.Kind kind();
 
-  /** What the audit record calls it, for example the address it asks. */
+  /**
+   * Returns the name for the audit record, for example the address that is queried.
+   */
   String name();
 
-  /** Most questions under way at once; others wait. */
+  /**
+   * Returns the maximum number of concurrent check-backs. Further ones wait.
+   */
   int maxConcurrent();
 
   /**
-   * Asks. Never blocks; completes within 10 s. Completing exceptionally means that nobody was
-   * reached: it does not count as a question.
+   * Sends a check-back. Never blocks, and completes within 10 s. An exceptional completion means that the target was unreachable, and does not count as an attempt.
    */
   CompletionStage<Answer> ask(CheckChannel.Question question);
 
   @Override
   void close();
 
-  /** What came back. */
+  /**
+   * The response to a check-back.
+   */
   sealed interface Answer {
 
-    /** It is decided. */
+    /**
+     * The local transaction has ended with this decision.
+     */
     record Decided(Decision decision) implements Answer {}
 
-    /** Not known yet: asked again by the rules. */
+    /**
+     * The outcome is not known yet. The next check-back follows the rules.
+     */
     record Unknown() implements Answer {}
 
-    /** Not known yet, and not before this time has passed. */
+    /**
+     * The outcome is not known yet, and the next check-back should wait for the given time.
+     */
     record Later(Duration after) implements Answer {}
   }
 }

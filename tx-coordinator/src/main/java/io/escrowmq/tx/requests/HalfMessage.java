@@ -10,20 +10,14 @@ import java.util.function.Function;
 
 /**
  * A message to hold until its transaction is decided.
- *
- * @param producerGroup who may decide and who is asked; 1 to 255 bytes of UTF-8
- * @param clientId the connected instance that sends it; asked first
- * @param queue where the message appears when committed
- * @param uniqueKey the UNIQ_KEY property: together with group, topic and body it makes a repeated
- *     send find the first one; empty: every send is a transaction of its own
- * @param body what recognises a repeated send
- * @param immunity overrides the policy's first delay for this message; more than {@link
- *     #MAX_IMMUNITY} counts as that
- * @param deliverAtMs earliest time to become visible after the commit, milliseconds since the
- *     epoch; 0 for at once
- * @param encode makes the complete message for a handle, as consumers shall see it (real topic and
- *     queue, commit system flag). Called once per incarnation tried. The result's topic and queue
- *     equal {@code queue}.
+ * @param producerGroup the group that may decide the transaction and receives its check-backs; 1 to 255 bytes of UTF-8
+ * @param clientId the connected instance that sends the message, which gets check-backs first
+ * @param queue the queue in which the message appears when it is committed
+ * @param uniqueKey the UNIQ_KEY property, which together with group, topic and body lets a retried send find the first one; if empty, every send is a separate transaction
+ * @param body the fingerprint of the body, by which a retried send is recognized
+ * @param immunity overrides the policy's first delay for this message; capped at {@link #MAX_IMMUNITY}
+ * @param deliverAtMs the earliest time of visibility after the commit, in milliseconds since the epoch; 0 for immediately
+ * @param encode builds the complete message for a handle, as consumers will see it (real topic and queue, commit system flag). Called once for each incarnation that is tried. The result's topic and queue equal {@code queue}.
  */
 public record HalfMessage(
     String producerGroup,
@@ -35,10 +29,14 @@ public record HalfMessage(
     long deliverAtMs,
     Function<Handle, Message> encode) {
 
-  /** Longest producer group in UTF-8 bytes. */
+  /**
+   * The maximum length of a producer group, in UTF-8 bytes.
+   */
   public static final int MAX_GROUP_BYTES = 255;
 
-  /** Longest time to the first question that a message may want. */
+  /**
+   * The maximum delay before the first check-back that a message may request.
+   */
   public static final Duration MAX_IMMUNITY = Duration.ofDays(7);
 
   public HalfMessage {

@@ -5,12 +5,9 @@ import io.escrowmq.spi.storage.HoldId;
 import java.util.Optional;
 
 /**
- * What a client echoes to decide its transaction. Both numbers are non-negative, because the wire
- * treats them as offsets (source: Apache RocketMQ 5.x remoting protocol, SEND_MESSAGE reply and
- * END_TRANSACTION).
- *
- * @param a goes out inside the offset message id and comes back as {@code commitLogOffset}
- * @param b goes out as the queue offset and comes back as {@code tranStateTableOffset}
+ * The handle of a transaction, which a client sends back to decide it. Both numbers are non-negative, because the wire protocol treats them as offsets (source: Apache RocketMQ 5.x remoting protocol, SEND_MESSAGE reply and END_TRANSACTION).
+ * @param a sent inside the offset message id, and returned as {@code commitLogOffset}
+ * @param b sent as the queue offset, and returned as {@code tranStateTableOffset}
  */
 public record Handle(long a, long b) {
 
@@ -20,30 +17,40 @@ public record Handle(long a, long b) {
     }
   }
 
-  /** The identity of the held message in the store. */
+  /**
+   * Returns the id of the held message in the store.
+   */
   public HoldId holdId() {
     return new HoldId(a, b);
   }
 
-  /** The same as protocols send it. */
+  /**
+   * Returns the handle in the form that protocols send.
+   */
   public TransactionHandle wire() {
     return new TransactionHandle(b, a);
   }
 
-  /** The handle of a held message, or empty if the id cannot belong to a transaction. */
+  /**
+   * Returns the handle of a held message, or empty if the id cannot belong to a transaction.
+   */
   public static Optional<Handle> of(HoldId id) {
     return id.high() < 0 || id.low() < 0
         ? Optional.empty()
         : Optional.of(new Handle(id.high(), id.low()));
   }
 
-  /** Reads the 32 hexadecimal digits that {@link #toString()} wrote. */
+  /**
+   * Parses the 32 hexadecimal digits that {@link #toString()} returns.
+   */
   public static Handle parse(String text) {
     HoldId id = HoldId.parse(text);
     return new Handle(id.high(), id.low());
   }
 
-  /** 32 lower-case hexadecimal digits. */
+  /**
+   * Returns 32 lowercase hexadecimal digits.
+   */
   @Override
   public String toString() {
     return holdId().toString();

@@ -6,18 +6,14 @@ import io.escrowmq.spi.storage.QueueId;
 import java.nio.ByteBuffer;
 
 /**
- * A message to add to a joint transaction.
- *
- * @param transaction the handle that its opening gave
- * @param sequence the producer's number of this message within the transaction, 0 to {@link
- *     JointServices#MAX_MESSAGES} - 1; messages of one queue appear in the order of their numbers
- * @param queue where the message appears when committed
- * @param properties as the producer sent them; with topic and body they tell a repeated add from a
- *     different message under the same number
+ * A message to add to a multi-message transaction.
+ * @param transaction the handle that opening the transaction returned
+ * @param sequence the producer's number of this message within the transaction, 0 to {@link JointServices#MAX_MESSAGES} - 1; messages of one queue appear in the order of their numbers
+ * @param queue the queue in which the message appears when it is committed
+ * @param properties the properties as the producer sent them; with topic and body, they distinguish a retried add from a different message with the same number
  * @param body the message body, read only for that comparison
- * @param deliverAtMs earliest time to become visible after the commit, milliseconds since the
- *     epoch; 0 for at once
- * @param message complete, as consumers shall see it; its topic and queue equal {@code queue}
+ * @param deliverAtMs the earliest time of visibility after the commit, in milliseconds since the epoch; 0 for immediately
+ * @param message the complete message, as consumers will see it; its topic and queue equal {@code queue}
  */
 public record JointMessage(
     Handle transaction,

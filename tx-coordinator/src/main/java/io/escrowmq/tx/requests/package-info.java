@@ -1,6 +1,5 @@
 /**
- * What callers ask of the coordinator, what they hear, and how it reaches producers. Start at
- * {@code HalfMessage} and {@code DecisionRequest}.
+ * The coordinator's requests and results, and its channel to producers. Start at {@code HalfMessage} and {@code DecisionRequest}.
  */
 @NullMarked
 package io.escrowmq.tx.requests;

@@ -3,24 +3,25 @@ package io.escrowmq.tx.rules;
 import java.time.Duration;
 
 /**
- * When producers are asked about undecided transactions, and how fast. The defaults are those of
- * RocketMQ's broker, except that the end is parking and not loss.
- *
- * @param rules for transactions whose message, topic and group want nothing else
- * @param groupRatePerSecond questions per second to one producer group
- * @param groupBurst questions to one producer group at once
- * @param ramp time in which a group that came back reaches its full rate
- * @param parksOnly true if nothing is ever rolled back by a rule, whatever groups want: rules are
- *     set by one operator, and decisions by hand may take two
+ * The schedule and the rate limits of check-backs for undecided transactions. The defaults are those of RocketMQ's broker, except that a transaction is finally parked instead of being lost.
+ * @param rules the rules for transactions whose message, topic and group override nothing
+ * @param groupRatePerSecond the maximum check-backs per second to one producer group
+ * @param groupBurst the maximum burst of check-backs to one producer group
+ * @param ramp the time in which a reconnected group reaches its full rate
+ * @param parksOnly true if no rule ever rolls a transaction back, whatever a group configures. A single operator sets rules, whereas manual decisions may require two
  */
 public record CheckPolicy(
     CheckRules rules, int groupRatePerSecond, int groupBurst, Duration ramp, boolean parksOnly) {
 
-  /** The default rules; 500 questions per second and group. */
+  /**
+   * The default rules, with 500 check-backs per second and group.
+   */
   public static final CheckPolicy DEFAULT =
       new CheckPolicy(CheckRules.DEFAULT, 500, 100, Duration.ofSeconds(10));
 
-  /** Groups may want roll-backs. */
+  /**
+   * Creates a policy under which groups may configure rollbacks.
+   */
   public CheckPolicy(CheckRules rules, int groupRatePerSecond, int groupBurst, Duration ramp) {
     this(rules, groupRatePerSecond, groupBurst, ramp, false);
   }
@@ -34,7 +35,9 @@ public record CheckPolicy(
     }
   }
 
-  /** The same, but nothing is rolled back by a rule. */
+  /**
+   * Returns a copy under which no rule rolls a transaction back.
+   */
   public CheckPolicy parkingOnly() {
     return new CheckPolicy(rules, groupRatePerSecond, groupBurst, ramp, true);
   }

@@ -6,18 +6,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * When and how often producers are asked about one transaction, and what becomes of it if nobody
- * ever decides.
- *
- * @param first from the half message to the first question, unless the message says otherwise
- * @param interval from the first question to the second
- * @param backoffPercent each further interval in percent of the one before, {@link #NO_BACKOFF} to
- *     1000
- * @param maxInterval no interval is longer, unless {@code interval} is
- * @param jitterPercent each interval is longer or shorter by up to so much, 0 to 50
- * @param limit questions that reached a producer before it is given up; 0 for no limit
- * @param maxAge age at which it is given up
- * @param onGiveUp what giving up means
+ * The check-back schedule of one transaction, and the action if it is never decided.
+ * @param first the delay from the half message to the first check-back, unless the message overrides it
+ * @param interval the interval between the first and the second check-back
+ * @param backoffPercent each further interval as a percentage of the previous one, {@link #NO_BACKOFF} to 1000
+ * @param maxInterval the upper bound of an interval, unless {@code interval} is longer
+ * @param jitterPercent the maximum percentage by which each interval is lengthened or shortened, 0 to 50
+ * @param limit the number of check-backs that reach a producer before the transaction is given up; 0 for no limit
+ * @param maxAge the age at which the transaction is given up
+ * @param onGiveUp the action on giving up
  */
 public record CheckRules(
     Duration first,
@@ -37,7 +34,9 @@ public record CheckRules(
   private static final double PERCENT = 100;
   private static final Duration LONGEST = Duration.ofDays(3650);
 
-  /** RocketMQ's times: 6 s, then every 30 s, 15 times, at most 72 h; but the end is parking. */
+  /**
+   * RocketMQ's schedule: after 6 s, then every 30 s, 15 times, for at most 72 h. Unlike in RocketMQ, the transaction is then parked.
+   */
   public static final CheckRules DEFAULT =
       new CheckRules(
           Duration.ofSeconds(6),
@@ -49,12 +48,16 @@ public record CheckRules(
           Duration.ofDays(3),
           OnGiveUp.PARK);
 
-  /** Without back-off and jitter, and with parking at the end. */
+  /**
+   * Returns rules without backoff and jitter that end with parking.
+   */
   public static CheckRules regular(Duration first, Duration interval, int limit, Duration maxAge) {
     return new CheckRules(first, interval, NO_BACKOFF, interval, 0, limit, maxAge, OnGiveUp.PARK);
   }
 
-  /** The same with parking at the end. */
+  /**
+   * Returns a copy that ends with parking.
+   */
   public CheckRules parking() {
     return onGiveUp == OnGiveUp.PARK
         ? this
@@ -70,8 +73,7 @@ public record CheckRules(
   }
 
   /**
-   * The rules as a narrower circle wants them.
-   *
+   * Returns these rules with the overrides of a narrower scope.
    * @throws IllegalArgumentException if a value is out of its range
    */
   public CheckRules changedBy(Rules wishes) {
@@ -86,7 +88,9 @@ public record CheckRules(
         wishes.onGiveUp().orElse(onGiveUp));
   }
 
-  /** The same for operators, with every field. */
+  /**
+   * Returns the rules in the form for operators, with every field set.
+   */
   public Rules rules() {
     return new Rules(
         Optional.of(first),
@@ -103,7 +107,7 @@ public record CheckRules(
     requireDuration("first", first, true);
     requireDuration("interval", interval, false);
     requireDuration("maxInterval", maxInterval, false);
-    // Zero is allowed here: it gives up at the first look, which tests use.
+    // Zero is allowed here for tests: the transaction is given up as soon as it is first due.
     requireDuration("maxAge", maxAge, true);
     requireRange("backoffPercent", backoffPercent, NO_BACKOFF, MAX_BACKOFF);
     requireRange("jitterPercent", jitterPercent, 0, MAX_JITTER);
@@ -111,10 +115,9 @@ public record CheckRules(
   }
 
   /**
-   * From one question to the next.
-   *
-   * @param attempts questions that reached a producer, this one included; at least 1
-   * @param seed spreads the jitter: the same seed and attempt give the same delay
+   * Returns the delay until the next check-back.
+   * @param attempts the number of check-backs that reached a producer, including this one; at least 1
+   * @param seed the seed of the jitter; the same seed and attempt give the same delay
    */
   public long delayAfterMs(int attempts, long seed) {
     double factor = Math.pow(backoffPercent / PERCENT, Math.max(0, attempts - 1));
@@ -124,7 +127,9 @@ public record CheckRules(
     return Math.max(1, Math.round(delayMs * (1 + share)));
   }
 
-  /** A number from -1 to 1 that looks random (the finalizer of SplitMix64). */
+  /**
+   * Returns a pseudorandom number from -1 to 1 (the finalizer of SplitMix64).
+   */
   private static double unit(long seed) {
     long z = seed * 0x9E3779B97F4A7C15L;
     z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;

@@ -6,11 +6,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What one message wants otherwise than its topic, group and cluster; -1 where it wants nothing.
- *
- * @param intervalSeconds from one question to the next
- * @param limit questions before it is given up; 0 for no limit
- * @param maxAgeSeconds age at which it is given up
+ * One message's overrides of the rules of its topic, group and cluster; -1 means no override.
+ * @param intervalSeconds the interval between check-backs
+ * @param limit the number of check-backs before the transaction is given up; 0 for no limit
+ * @param maxAgeSeconds the age at which the transaction is given up
  */
 public record MessageRules(int intervalSeconds, int limit, int maxAgeSeconds) {
 
@@ -20,12 +19,16 @@ public record MessageRules(int intervalSeconds, int limit, int maxAgeSeconds) {
   public static final String LIMIT = "EMQ_CHECK_LIMIT";
   public static final String MAX_AGE = "EMQ_CHECK_MAX_AGE_IN_SECONDS";
 
-  /** What the names above begin with: most messages have none of them. */
+  /**
+   * The common prefix of the names above, for a fast check: most messages have none of them.
+   */
   private static final String COMMON = "EMQ_CHECK_";
 
   private static final int MAX_SECONDS = (int) Duration.ofDays(3650).toSeconds();
 
-  /** What the properties of the message say; what is no number in range does not count. */
+  /**
+   * Reads the overrides from the message's properties. Values that are not numbers in range are ignored.
+   */
   public static MessageRules of(Message message) {
     if (!message.propertiesText().contains(COMMON)) {
       return NONE;
@@ -64,7 +67,7 @@ public record MessageRules(int intervalSeconds, int limit, int maxAgeSeconds) {
       int value = Integer.parseInt(text.get().strip());
       return value >= min && value <= max ? value : -1;
     } catch (NumberFormatException _) {
-      // As with RocketMQ's own property: what is no number does not count.
+      // As with RocketMQ's own property, a value that is not a number is ignored.
       return -1;
     }
   }

@@ -23,16 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The check rules of the cluster, and what groups and topics want otherwise: a field of the topic
- * counts before the group's, that before the cluster's. Changes are rows of the store, each with a
- * record of the audit trail in the same batch. Thread-safe; look-ups are from memory.
+ * Holds the cluster's check rules and the overrides of groups and topics. For each field, the topic takes precedence over the group, and the group over the cluster. Overrides are rows of the store, each written in one batch with its audit record. Thread-safe; lookups are served from memory.
  */
 public final class RuleBook {
 
-  /** Most groups and topics with rules of their own. */
+  /**
+   * The maximum number of groups and topics with their own rules.
+   */
   public static final int MAX_ENTRIES = 10_000;
 
-  /** What groups and topics want otherwise; the key is the scope's letter and the name. */
+  /**
+   * The table of overrides. The key is the scope's letter and the name.
+   */
   public static final String TABLE = "tx-policies";
 
   private static final Logger log = LoggerFactory.getLogger(RuleBook.class);
@@ -48,7 +50,9 @@ public final class RuleBook {
 
   private final Map<Key, Rules> changes = new ConcurrentHashMap<>();
 
-  /** One change after the other, so that each record tells what was there before. */
+  /**
+   * Serializes changes, so that each audit record has the correct previous state.
+   */
   private final ReentrantLock changing = new ReentrantLock();
 
   private RuleBook(Storage storage, TimeSource time, CheckPolicy policy) {
@@ -58,11 +62,15 @@ public final class RuleBook {
     this.cluster = parksOnly ? policy.rules().parking() : policy.rules();
   }
 
-  /** What belongs into the batch of a change, for those who keep a record of their own. */
+  /**
+   * Supplies additional mutations for the batch of a change, for callers that keep their own audit record.
+   */
   @FunctionalInterface
   public interface Beside {
 
-    /** Made of the rules that there were and will be, as JSON objects. */
+    /**
+     * Returns the mutations for the old and the new rules, which are given as JSON objects.
+     */
     List<Mutation> of(String before, String after);
   }
 
@@ -78,7 +86,9 @@ public final class RuleBook {
     }
   }
 
-  /** Reads what the store has. Blocks. */
+  /**
+   * Loads the overrides from the store. Blocks.
+   */
   public static RuleBook open(Storage storage, TimeSource time, CheckPolicy policy) {
     RuleBook book = new RuleBook(storage, time, policy);
     Optional<Bytes> after = Optional.empty();
@@ -97,7 +107,9 @@ public final class RuleBook {
     }
   }
 
-  /** What counts for a message of the group on the topic. */
+  /**
+   * Returns the effective rules for a message of the group on the topic.
+   */
   public CheckRules of(String producerGroup, String topic) {
     if (changes.isEmpty()) {
       return cluster;
@@ -108,7 +120,9 @@ public final class RuleBook {
     return parksOnly ? rules.parking() : rules;
   }
 
-  /** All changes, groups first, by name. From memory. */
+  /**
+   * Returns all overrides from memory, groups first, sorted by name.
+   */
   public List<Entry> all() {
     List<Entry> all = new ArrayList<>();
     changes.forEach((key, value) -> all.add(new Entry(key.scope(), key.name(), value)));
@@ -117,11 +131,8 @@ public final class RuleBook {
   }
 
   /**
-   * Sets the changes of a group or topic, in place of what it had. Counts from the next question of
-   * each transaction on. Blocks.
-   *
-   * @throws IllegalArgumentException if a value is out of its range, a topic wants roll-backs, a
-   *     group wants them where nothing is rolled back by a rule, or there are too many entries
+   * Replaces the overrides of a group or topic. They apply from each transaction's next check-back on. Blocks.
+   * @throws IllegalArgumentException if a value is out of its range, a topic sets the action on giving up, a group requests rollbacks although the policy only parks, or there are too many entries
    */
   public void put(Scope scope, String name, Rules wanted, String operator, Beside beside) {
     Key key = new Key(scope, name);
@@ -130,14 +141,12 @@ public final class RuleBook {
     }
     if (scope == Scope.TOPIC && wanted.onGiveUp().isPresent()) {
       throw new IllegalArgumentException(
-          "what becomes of undecided transactions is a matter of the producer group, not of topic "
+          "onGiveUp can be set only for a producer group, not for topic "
               + name);
     }
     if (parksOnly && wantsRollBacks(wanted)) {
       throw new IllegalArgumentException(
-          "with the four-eyes rule on (escrowmq.transactions.four-eyes) no rule rolls transactions"
-              + " back: whoever sets it would decide alone. Leave onGiveUp at park, and let two"
-              + " operators decide what is parked");
+          "with the four-eyes rule on (escrowmq.transactions.four-eyes) no rule rolls" + " transactions back, because the operator who sets it would decide alone. Leave" + " onGiveUp at park, and let two operators decide the parked transactions");
     }
     if (changes.size() >= MAX_ENTRIES && !changes.containsKey(key)) {
       throw new IllegalArgumentException(
@@ -155,9 +164,8 @@ public final class RuleBook {
   }
 
   /**
-   * Removes the changes of a group or topic. Blocks.
-   *
-   * @return false if it had none
+   * Removes the overrides of a group or topic. Blocks.
+   * @return false if there were none
    */
   public boolean remove(Scope scope, String name, String operator, Beside beside) {
     boolean removed = change(new Key(scope, name), Optional.empty(), operator, beside);
@@ -167,7 +175,9 @@ public final class RuleBook {
     return removed;
   }
 
-  /** Writes the row and its record; false if there is nothing to remove. */
+  /**
+   * Writes the row and its audit record. Returns false if there is nothing to remove.
+   */
   private boolean change(Key key, Optional<Rules> wanted, String operator, Beside beside) {
     changing.lock();
     try {
@@ -211,14 +221,11 @@ public final class RuleBook {
   private void warnIfUnsafe(Key key, Rules changes) {
     if (parksOnly && wantsRollBacks(changes)) {
       log.warn(
-          "Producer group {} has the rule onGiveUp=rollback from before the four-eyes rule. It does"
-              + " not count while that is on: its transactions are parked.",
+          "Producer group {} has the rule onGiveUp=rollback from before the four-eyes rule." + " It is ignored while the four-eyes rule is on: the group's transactions are" + " parked.",
           key.name());
     } else if (wantsRollBacks(changes)) {
       log.warn(
-          "UNSAFE: undecided transactions of producer group {} are rolled back when questions are"
-              + " used up. If a local transaction was committed and no answer came through, its"
-              + " message is lost. Parking (onGiveUp=park) loses nothing.",
+          "UNSAFE: undecided transactions of producer group {} are rolled back when their" + " check-backs are used up. If a local transaction was committed and no response" + " arrived, its message is lost. Parking (onGiveUp=park) loses nothing.",
           key.name());
     }
   }

@@ -10,7 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a group or a topic wants otherwise than the wider circle, as a row of the store. */
+/**
+ * Encodes the overrides of a group or topic as a row of the store.
+ */
 public final class RuleRow {
 
   public static final Rules NONE =

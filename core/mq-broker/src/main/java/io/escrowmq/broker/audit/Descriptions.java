@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How things are, in the words of the audit log. Without secrets; nothing is an empty map. */
+/**
+ * Describes topics, groups, users and ACLs as maps for the audit log. Secrets are omitted, and null yields an empty map.
+ */
 public final class Descriptions {
 
   private Descriptions() {}
@@ -73,7 +75,9 @@ public final class Descriptions {
     return fields;
   }
 
-  /** What a user may do. */
+  /**
+   * Describes a user's permissions.
+   */
   public static Map<String, Object> of(@Nullable Acl acl) {
     Map<String, Object> fields = new LinkedHashMap<>();
     if (acl != null && !acl.custom().isEmpty()) {

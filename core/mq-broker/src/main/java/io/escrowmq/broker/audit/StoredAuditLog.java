@@ -26,16 +26,15 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What operators change, as rows of the table {@code audit}: key int64 time, int32 number within
- * this run, both counted down from their greatest value so that the newest comes first, int32 the
- * run; value one JSON object ({@code docs/formats/audit-log.md}). Rows and not messages: a full
- * store still takes them, with the deletion that makes room. Thread-safe.
+ * Stores the changes made by operators as rows of the table {@code audit}. The key is an int64 time and an int32 sequence number within this incarnation, both counted down from their maximum so that the newest entry comes first, followed by the int32 incarnation id. The value is one JSON object ({@code docs/formats/audit-log.md}). Entries are rows rather than messages because a full store still accepts rows, together with the deletion that frees space. Thread-safe.
  */
 public final class StoredAuditLog implements AuditLog {
 
   public static final String TABLE = "audit";
 
-  /** Longest description of a thing; of a longer one only the length is kept. */
+  /**
+   * The maximum length of a before or after description. For a longer description, only its length is stored.
+   */
   static final int MOST_CHARACTERS = 100_000;
 
   private static final int LONGEST_REASON = 2_000;
@@ -51,7 +50,7 @@ public final class StoredAuditLog implements AuditLog {
   private final AtomicInteger number = new AtomicInteger();
 
   /**
-   * @param run something that another run of this store hardly has
+   * @param run an id that another incarnation of this store is unlikely to have
    */
   public StoredAuditLog(Storage storage, TimeSource time, int run) {
     this.storage = storage;
@@ -60,19 +59,20 @@ public final class StoredAuditLog implements AuditLog {
   }
 
   /**
-   * The record of a change by the current {@link Author}, for the batch that makes the change.
-   *
-   * @param action what is done, for example {@code topic.delete}
-   * @param subject the name of what it is done to
-   * @param before how that was, without secrets and messages; empty if it was not there
-   * @param after how it is then
+   * Returns the audit record of a change by the current {@link Author}, to be added to the batch that makes the change.
+   * @param action the operation, for example {@code topic.delete}
+   * @param subject the name of the changed resource
+   * @param before the previous state, without secrets and messages; empty if the resource did not exist
+   * @param after the new state
    */
   public Mutation record(
       String action, String subject, Map<String, ?> before, Map<String, ?> after) {
     return record(Author.current(), action, subject, before, after);
   }
 
-  /** The same for a change whose request names its author. */
+  /**
+   * Returns the audit record of a change whose request names its author.
+   */
   public Mutation record(
       Author author, String action, String subject, Map<String, ?> before, Map<String, ?> after) {
     long nowMs = nowMs();
@@ -98,7 +98,9 @@ public final class StoredAuditLog implements AuditLog {
     var _ = Failures.await(storage.write(WriteBatch.of(record)));
   }
 
-  /** Not by a clock that is far behind what the store has seen: the record would be old at once. */
+  /**
+   * Returns the current time, but no earlier than the time that the store's retention clock has reached. With a clock that is far behind, the record would expire immediately.
+   */
   private long nowMs() {
     return Math.max(
         time.nowMs(), storage.maintenance().clock().map(RetentionClock::reachedMs).orElse(0L));
@@ -165,7 +167,9 @@ public final class StoredAuditLog implements AuditLog {
             .contains(query.subject().toLowerCase(Locale.ROOT));
   }
 
-  /** Removes entries that are older; blocks. */
+  /**
+   * Deletes the entries older than the given time. Blocks.
+   */
   public void forget(long beforeMs) {
     Bytes oldest = justBefore(beforeMs);
     while (true) {
@@ -194,7 +198,9 @@ public final class StoredAuditLog implements AuditLog {
     return String.valueOf(fields.getOrDefault(name, ""));
   }
 
-  /** After all entries of this moment and later ones, before those of earlier ones. */
+  /**
+   * Returns a key that sorts after all entries at or after the given time, and before all earlier entries.
+   */
   private static Bytes justBefore(long timeMs) {
     return key(Math.max(0, timeMs), -1, -1);
   }
@@ -219,11 +225,11 @@ public final class StoredAuditLog implements AuditLog {
         return Bytes.wrap(key);
       }
     } catch (IllegalArgumentException _) {
-      // Said below.
+      // Reported below.
     }
     throw new BrokerException(
         ErrorCode.INVALID_PARAMETER,
-        "'" + text + "' is no cursor of the audit log",
-        "Leave it out to begin with the newest entry.");
+        "'" + text + "' is not a valid audit log cursor",
+        "Omit the cursor to start at the newest entry.");
   }
 }

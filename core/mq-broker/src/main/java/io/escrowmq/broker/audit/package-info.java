@@ -1,6 +1,5 @@
 /**
- * The record of what operators change. {@link io.escrowmq.broker.audit.StoredAuditLog} gives the
- * row that belongs into the batch of the change, so that neither is there without the other.
+ * The audit log of operators' changes. {@link io.escrowmq.broker.audit.StoredAuditLog} builds a row that is written in the same batch as the change, so that both are stored atomically.
  */
 @NullMarked
 package io.escrowmq.broker.audit;

@@ -35,17 +35,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Pulls: checks, reads, filters, and waits for what is not there yet. */
+/**
+ * Serves pull requests: validates each request, reads and filters messages, and long-polls if none are available.
+ */
 public final class Consuming implements ConsumeServices {
 
   /**
-   * Reads for one answer whose messages all fail the filter; then the client hears how far we are.
+   * The maximum number of reads for one response when no message passes the filter. The client then receives the offset reached so far.
    */
   private static final int MAX_READS = 16;
 
   private static final int FILTERED_READ_MESSAGES = 1024;
 
-  /** After this time a pull is answered with what was found: a costly filter shares the server. */
+  /**
+   * After this time a pull returns the messages found so far, so that an expensive filter cannot monopolize the server.
+   */
   private static final long MAX_LOOKING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final ReadSide side;
@@ -66,14 +70,18 @@ public final class Consuming implements ConsumeServices {
     this.waiters = new PullWaiters(side, settings.limits().maxWaitingPulls(), this::resume);
   }
 
-  /** Answers whoever waits and lets nobody wait from now on. */
+  /**
+   * Completes all waiting requests and stops new requests from waiting.
+   */
   public void close() {
     waiters.close();
     handover().close();
     popping.close();
   }
 
-  /** An operator moved the group; members that keep their own count hear of it by their pulls. */
+  /**
+   * Called when an operator has reset the group's offsets. Members that track their own offsets learn of the reset from their pull responses.
+   */
   public void moved(String group, Map<QueueId, Long> offsets) {
     ConsumerGroups consumers = registry.consumers();
     if (consumers.all(group).stream().anyMatch(Consuming::keepsOwnCount)) {
@@ -94,7 +102,9 @@ public final class Consuming implements ConsumeServices {
     return offset.isPresent();
   }
 
-  /** Messages of the queue can be read: whoever waits for them hears it. Does not block. */
+  /**
+   * Wakes the requests that wait for messages in the queue. Does not block.
+   */
   public void appended(QueueId queue) {
     waiters.appended(queue);
     popping.appended(queue);
@@ -106,7 +116,9 @@ public final class Consuming implements ConsumeServices {
     return queues;
   }
 
-  /** Forgets queue locks that ran out. */
+  /**
+   * Removes expired queue locks.
+   */
   public void expire() {
     locks.expire();
   }
@@ -122,7 +134,8 @@ public final class Consuming implements ConsumeServices {
   public CompletionStage<PullAnswer> pull(PullRequest request) {
     return Failures.translateStage(() -> {
       side.gate().checkOpen();
-      // First the group: its retry topic, which may be the one that is pulled, comes with it.
+      // Create the group first, because this also creates its retry topic, which may be the topic
+      // being pulled.
       side.checks().ensure(request.consumerGroup());
       checkQueue(request);
       checkGroup(request);
@@ -184,7 +197,7 @@ public final class Consuming implements ConsumeServices {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "group " + group + " may not consume by broadcasting",
-          "Consume by clustering, or let it broadcast (mqadmin updateSubGroup -d true).");
+          "Consume in clustering mode, or allow broadcasting for the group (mqadmin" + " updateSubGroup -d true).");
     }
     side.checks().throttle().admit(config);
   }
@@ -198,15 +211,15 @@ public final class Consuming implements ConsumeServices {
     if (known.isEmpty()) {
       throw new BrokerException(
           ErrorCode.SUBSCRIPTION_NOT_FOUND,
-          "no heartbeat said what group " + request.consumerGroup() + " wants of " + topic,
+          "no heartbeat has registered a subscription of group " + request.consumerGroup() + " to topic " + topic,
           "Send a heartbeat with the subscription, then pull again.");
     }
     if (known.get().version() < request.subscriptionVersion()) {
       throw new BrokerException(
           ErrorCode.SUBSCRIPTION_NOT_LATEST,
-          "the subscription of group %s to %s is older here than at the client"
+          "the broker's subscription of group %s to %s is older than the client's"
               .formatted(request.consumerGroup(), topic),
-          "Send a heartbeat with the newer one, then pull again.");
+          "Send a heartbeat with the newer subscription, then pull again.");
     }
     return side.filters().of(known.get());
   }
@@ -237,8 +250,7 @@ public final class Consuming implements ConsumeServices {
   }
 
   /**
-   * A client may have changed its subscription while its pull waited. With the old filter it would
-   * skip what arrived since and is wanted now.
+   * Updates the filter, because the client may have changed its subscription while the pull was waiting. The old filter would skip new messages that match the new subscription.
    */
   private void renewFilter(PendingPull pull) {
     PullRequest request = pull.request;
@@ -253,7 +265,9 @@ public final class Consuming implements ConsumeServices {
         .subscription(request.connection(), request.consumerGroup(), request.queue().topic());
   }
 
-  /** Reads until something passes the filter; else lets the pull wait. May block. */
+  /**
+   * Reads until a message passes the filter, or parks the pull at the end of the queue. May block.
+   */
   private void serve(PendingPull pull) {
     try {
       QueueBounds bounds = QueueBounds.EMPTY;
@@ -275,7 +289,9 @@ public final class Consuming implements ConsumeServices {
     }
   }
 
-  /** One read. Null if the pull was answered. */
+  /**
+   * Performs one read and returns the queue's bounds, or null if the pull was completed.
+   */
   private @Nullable QueueBounds readOnce(PendingPull pull, long stopNanos) {
     long offset = pull.nextOffset;
     MessageBatch batch = side.log().read(pull.request.queue(), offset, limitsOf(pull));

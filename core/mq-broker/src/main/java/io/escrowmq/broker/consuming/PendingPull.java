@@ -8,14 +8,20 @@ import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import java.util.List;
 
-/** A pull that is being answered. What may change belongs to whoever claimed it. */
+/**
+ * A pull request in progress. The mutable fields are owned by the thread that has claimed the pull.
+ */
 final class PendingPull extends WaitingRequest<PullAnswer> {
   final PullRequest request;
 
-  /** The client may change its mind while the pull waits. */
+  /**
+   * Mutable because the client may change its subscription while the pull waits.
+   */
   volatile MessageFilter filter;
 
-  /** Where to go on reading. */
+  /**
+   * The offset at which reading continues.
+   */
   volatile long nextOffset;
 
   PendingPull(PullRequest request, MessageFilter filter, long deadlineNanos) {

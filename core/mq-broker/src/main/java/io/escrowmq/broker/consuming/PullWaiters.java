@@ -13,9 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Pulls that wait for a message, by queue. A waiting pull costs an entry in a map and a timer, no
- * thread. An arrival wakes all pulls of its queue, each on a virtual thread that looks whether the
- * message passes the filter. Thread-safe.
+ * Holds the pulls that wait for messages, by queue. A waiting pull costs a map entry and a timer, but no thread. An append wakes all pulls of its queue, each on a virtual thread that checks whether the message passes the pull's filter. Thread-safe.
  */
 final class PullWaiters {
 
@@ -27,7 +25,7 @@ final class PullWaiters {
   private volatile boolean closed;
 
   /**
-   * @param resume goes on with a pull whose queue has something new; may block
+   * @param resume continues a pull whose queue has new messages; may block
    */
   PullWaiters(ReadSide side, int maxWaiting, Consumer<PendingPull> resume) {
     this.side = side;
@@ -35,14 +33,16 @@ final class PullWaiters {
     this.resume = resume;
   }
 
-  /** Lets the pull wait until something arrives or its time is over. May block for I/O. */
+  /**
+   * Parks the pull until a message arrives or the pull times out. May block for I/O.
+   */
   void park(PendingPull pull) {
     QueueId queue = pull.request.queue();
     if (count.incrementAndGet() > maxWaiting) {
       count.decrementAndGet();
       throw new BrokerException(
           ErrorCode.OVERLOADED,
-          maxWaiting + " pulls are waiting for messages already",
+          maxWaiting + " pulls are already waiting for messages",
           "Pull again later, or raise the limit on waiting pulls.");
     }
     pull.park();
@@ -54,7 +54,7 @@ final class PullWaiters {
           return list;
         });
     pull.setAlarm(side.background(), () -> takeOut(pull, this::answerNothing));
-    // What arrived between the last read and now told nobody.
+    // An append between the last read and the registration above did not wake this pull.
     if (closed) {
       takeOut(pull, this::answerNothing);
     } else if (side.log().bounds(queue).max() > pull.nextOffset) {
@@ -79,7 +79,9 @@ final class PullWaiters {
     return waiting.keySet();
   }
 
-  /** Answers every waiting pull and lets none wait from now on. */
+  /**
+   * Completes all waiting pulls and stops new pulls from waiting.
+   */
   void close() {
     closed = true;
     waiting

@@ -10,8 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which client of a group may consume a queue in order. A lock is a lease, kept in memory: after a
- * restart clients take their queues again within one renewal. Thread-safe.
+ * Tracks which client of a group holds the lock for ordered consumption of each queue. A lock is a lease kept in memory; after a restart, clients reacquire their locks within one renewal interval. Thread-safe.
  */
 final class QueueLocks {
 
@@ -64,7 +63,9 @@ final class QueueLocks {
     groups.values().removeIf(Map::isEmpty);
   }
 
-  /** Number of leases, those that ran out since the last {@link #expire} included. */
+  /**
+   * Returns the number of leases, including those that expired since the last call of {@link #expire}.
+   */
   synchronized long count() {
     return groups.values().stream().mapToLong(Map::size).sum();
   }

@@ -7,10 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Where members go on that keep their own count, because an operator moved their group: lite pull
- * consumers pass over the message about it (request 220) and only follow the answer to a pull
- * (source: {@code DefaultLitePullConsumerImpl} and {@code MQClientInstance.resetOffset} of Apache
- * RocketMQ). Each place is told once. Thread-safe.
+ * Holds the offsets to which an operator reset a group, for members that track their own offsets. Lite pull consumers ignore the reset notification (request 220) and follow only the pull response (source: {@code DefaultLitePullConsumerImpl} and {@code MQClientInstance.resetOffset} of Apache RocketMQ). Each offset is returned once. Thread-safe.
  */
 final class Redirections {
 
@@ -19,16 +16,17 @@ final class Redirections {
   private final Map<Place, Long> offsets = new ConcurrentHashMap<>();
 
   /**
-   * The group was moved.
-   *
-   * @param online whether a group has members: places of others are forgotten
+   * Records an offset reset of the group.
+   * @param online tests whether a group has members; the entries of groups without members are removed
    */
   void add(String group, Map<QueueId, Long> moved, Predicate<String> online) {
     offsets.keySet().removeIf(place -> !online.test(place.group()));
     moved.forEach((queue, offset) -> offsets.put(new Place(group, queue), offset));
   }
 
-  /** Where the group has to go on in the queue, if it was not told yet. Asked by every pull. */
+  /**
+   * Removes and returns the pending reset offset of the group for the queue, if there is one. Called for every pull.
+   */
   OptionalLong take(String group, QueueId queue) {
     if (offsets.isEmpty()) {
       return OptionalLong.empty();

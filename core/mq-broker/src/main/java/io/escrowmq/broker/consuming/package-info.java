@@ -1,5 +1,5 @@
 /**
- * Pulls: what is there, or a wait for it. Start at {@code Consuming}; {@code pop} is the other way.
+ * Pull consumption with long polling. Start at {@link Consuming}. The package {@code pop} implements POP consumption.
  */
 @NullMarked
 package io.escrowmq.broker.consuming;

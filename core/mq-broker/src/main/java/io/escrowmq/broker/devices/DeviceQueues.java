@@ -25,14 +25,18 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** The queues that devices may read, and who wants to hear of their messages. Thread-safe. */
+/**
+ * Gives devices read access to queues, and notifies device protocols of new messages. Thread-safe.
+ */
 final class DeviceQueues implements DeviceLog {
 
   private final MessageLog log;
   private final Topics topics;
   private final BrokerSettings settings;
 
-  /** One for each protocol. */
+  /**
+   * One watcher per protocol.
+   */
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
   private record Watcher(Predicate<String> topics, Consumer<QueueId> arrivals) {}
@@ -43,7 +47,9 @@ final class DeviceQueues implements DeviceLog {
     this.settings = settings;
   }
 
-  /** Such topics tell of other topics, or their messages are commands. */
+  /**
+   * Whether the topic is a system topic. The messages of such topics describe other topics or are commands.
+   */
   static boolean isOfTheSystem(Topics topics, String topic) {
     return topics.isSystemName(topic)
         || topic.equals(TopicNames.TRACE)
@@ -86,7 +92,7 @@ final class DeviceQueues implements DeviceLog {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + queue.topic() + " may not be read",
-          "Give it the read permission.");
+          "Grant the topic read permission.");
     }
     return Failures.translate(() -> {
       try (MessageBatch batch = log.read(queue, fromOffset, limits)) {

@@ -22,7 +22,9 @@ import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The way of a device's message: checked and encoded as all others, then stored with its rows. */
+/**
+ * Publishes messages from devices. Each message is validated and encoded like any other, then stored in one batch with its table rows.
+ */
 final class DeviceSending {
 
   private final Sending.Parts parts;
@@ -78,8 +80,8 @@ final class DeviceSending {
     if (level.isEmpty() || DeviceQueues.isOfTheSystem(parts.topics(), request.topic())) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
-          "the topic " + request.topic() + " belongs to the system; no device may send to it",
-          "Send to a topic of your own.");
+          "the topic " + request.topic() + " belongs to the system; devices may not send to it",
+          "Send to an application topic.");
     }
     String path =
         DevicePaths.pathOf(
@@ -89,7 +91,9 @@ final class DeviceSending {
     return path;
   }
 
-  /** That of producers whose ordering key is the path. */
+  /**
+   * Selects the queue from the message's ordering key, or from its path if it has none. A producer that uses the path as its ordering key selects the same queue.
+   */
   private static QueueId queueFor(SendRequest request, String path, TopicConfig topic) {
     String order =
         MessageProperties.find(request.propertiesText(), PropertyNames.ORDERING_KEY).orElse(path);

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The tables of protocols for devices, and no others. Thread-safe. */
+/**
+ * Gives device protocols access to their own tables only. Thread-safe.
+ */
 record DeviceTables(Storage storage, RetentionClock ages) implements DeviceRows {
 
   @Override
@@ -49,7 +51,9 @@ record DeviceTables(Storage storage, RetentionClock ages) implements DeviceRows 
     return ages.reachedMs();
   }
 
-  /** Refuses what is about anything else, but for the record of what an operator did. */
+  /**
+   * Rejects any mutation other than a row operation on a device table or the insertion of an audit record.
+   */
   static void check(List<Mutation> changes) {
     for (Mutation change : changes) {
       String _ =
@@ -58,7 +62,7 @@ record DeviceTables(Storage storage, RetentionClock ages) implements DeviceRows 
             case Mutation.Put put -> own(put.table());
             case Mutation.Delete delete -> own(delete.table());
             case Mutation.Require require -> own(require.table());
-            default -> throw new IllegalArgumentException("this is no change of a row: " + change);
+            default -> throw new IllegalArgumentException("the mutation is not a row operation: " + change);
           };
     }
   }

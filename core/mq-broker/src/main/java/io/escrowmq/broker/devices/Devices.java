@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The services for protocols of devices, but for the broker's usual ones. Thread-safe. */
+/**
+ * Provides the services that device protocols need in addition to the standard broker services. Thread-safe.
+ */
 public final class Devices {
 
   private final DeviceSending sending;
@@ -36,10 +38,9 @@ public final class Devices {
   private final SessionDesk desk;
 
   /**
-   * Reads nothing yet.
-   *
-   * @param parts where messages go
-   * @param usual how those of other protocols go there
+   * Creates the services without reading the store.
+   * @param parts the components of the send path
+   * @param usual the send services that the other protocols use
    */
   public Devices(
       Sending.Parts parts,
@@ -57,10 +58,14 @@ public final class Devices {
     this.sending = new DeviceSending(parts, usual, rights, retained);
   }
 
-  /** What devices share with the retention. */
+  /**
+   * The components that device support shares with retention.
+   */
   public record Kept(SessionDesk sessions, RetentionClock ages) {}
 
-  /** What a protocol gets, of a broker that asks for no rights. */
+  /**
+   * Returns the services for a device protocol, given a broker that performs no permission checks.
+   */
   public DeviceServices with(BrokerServices broker) {
     return new Door(
         broker.as(Caller.NOBODY),
@@ -72,17 +77,23 @@ public final class Devices {
         desk);
   }
 
-  /** What operators get. */
+  /**
+   * Returns the admin service for device sessions.
+   */
   public DeviceDesk desk() {
     return desk;
   }
 
-  /** Messages of the queue can be read. Does not block. */
+  /**
+   * Notifies watchers that the queue has new messages. Does not block.
+   */
   public void appended(QueueId queue) {
     queues.appended(queue);
   }
 
-  /** Queues whose arrivals somebody wants to hear of. */
+  /**
+   * Returns the queues that device protocols watch for new messages.
+   */
   public Set<QueueId> waitedFor() {
     return queues.waitedFor();
   }

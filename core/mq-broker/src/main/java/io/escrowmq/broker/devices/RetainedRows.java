@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retained messages as rows ({@code docs/formats/devices.md}). Their paths have a table of their
- * own, so that a scan reads no bodies. Thread-safe.
+ * Stores retained messages as table rows ({@code docs/formats/devices.md}). The paths have a separate table, so that a scan reads no message bodies. Thread-safe.
  */
 final class RetainedRows implements RetainedMessages {
 
@@ -34,7 +33,9 @@ final class RetainedRows implements RetainedMessages {
   private final Tables tables;
   private final Executor workers;
 
-  /** Only for the limit, which may be passed by what is on its way, and while this is loaded. */
+  /**
+   * Used only to enforce the limit, which may be exceeded by in-flight writes and while this set is loading.
+   */
   private final Set<String> counted = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean loading = new AtomicBoolean();
@@ -44,7 +45,9 @@ final class RetainedRows implements RetainedMessages {
     this.workers = workers;
   }
 
-  /** What makes a message the retained one. Does not block. */
+  /**
+   * Returns the mutations that make the message the path's retained message. Does not block.
+   */
   List<Mutation> put(String path, Message message) {
     if (!loading.getAndSet(true)) {
       workers.execute(this::load);
@@ -52,14 +55,14 @@ final class RetainedRows implements RetainedMessages {
     if (message.bodyLength() > MOST_BYTES) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
-          "a retained message of " + message.bodyLength() + " bytes; the limit is " + MOST_BYTES,
-          "Send it without retaining it, or retain a reference.");
+          "the retained message has " + message.bodyLength() + " bytes; the limit is " + MOST_BYTES,
+          "Send the message without retaining it, or retain a reference to the data.");
     }
     if (counted.size() >= MOST && !counted.contains(path)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           MOST + " paths have a retained message, which is the limit",
-          "Delete some: send a retained message without a body to their paths.");
+          "Delete some retained messages by sending a retained message with an empty body" + " to their paths.");
     }
     byte[] value = new byte[message.size()];
     message.bytes().get(value);

@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Passes operators' questions to the protocol that has sessions; without one there are none. */
+/**
+ * Forwards operators' requests to the protocol that manages device sessions. If no such protocol is registered, there are no sessions.
+ */
 public final class SessionDesk implements DeviceDesk {
 
   private final StoredAuditLog audit;
@@ -34,7 +36,9 @@ public final class SessionDesk implements DeviceDesk {
     sessions = sessions.filter(it -> !it.equals(shown));
   }
 
-  /** As {@link DeviceSessions#readUntil}. */
+  /**
+   * See {@link DeviceSessions#readUntil}.
+   */
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     return sessions.map(it -> it.readUntil(queues)).orElse(Map.of());
   }

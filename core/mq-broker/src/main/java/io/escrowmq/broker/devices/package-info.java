@@ -1,7 +1,5 @@
 /**
- * The broker's side of protocols for devices: their messages with the rows that belong to them,
- * retained messages, and queues that are read without a group. Sessions are the protocols' own.
- * Start at {@code Devices}.
+ * The broker's support for device protocols: messages stored together with their table rows, retained messages, and queues that are read without a consumer group. Sessions are managed by the protocols. Start at {@link Devices}.
  */
 @NullMarked
 package io.escrowmq.broker.devices;

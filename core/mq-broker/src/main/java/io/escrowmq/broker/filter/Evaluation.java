@@ -19,9 +19,7 @@ import io.escrowmq.broker.filter.Expression.Whole;
 import java.util.List;
 
 /**
- * What an expression says about one message. The rules, also the odd ones, are those of Apache
- * RocketMQ 5.x (module {@code filter}, package {@code expression}): from left to right, and no
- * further than needed.
+ * Evaluates an expression against one message. The rules, including the surprising ones, are those of Apache RocketMQ 5.x (module {@code filter}, package {@code expression}): evaluation is left to right and short-circuits.
  */
 record Evaluation(PropertyValues values) {
 
@@ -56,7 +54,9 @@ record Evaluation(PropertyValues values) {
     return values.of(flag.property()) == Verdict.UNKNOWN ? Verdict.UNKNOWN : Verdict.FALSE;
   }
 
-  /** The verdict that all must have, unless one of them decides otherwise. */
+  /**
+   * Evaluates AND or OR. Returns the first result that is neither {@code ifAll} nor unknown; otherwise unknown if any condition is unknown, and {@code ifAll} if none is.
+   */
   private Verdict joined(List<Condition> conditions, Verdict ifAll) {
     Verdict result = ifAll;
     for (Condition condition : conditions) {
@@ -70,7 +70,9 @@ record Evaluation(PropertyValues values) {
     return result;
   }
 
-  /** Not symmetric: something missing is unknown on the left, and different on the right. */
+  /**
+   * Not symmetric: a missing left operand yields unknown, and a missing right operand yields false. If both are missing, the result is true.
+   */
   private Verdict equal(Equal equal) {
     Value left = value(equal.left());
     if (left == Verdict.FAILED) {
@@ -102,7 +104,9 @@ record Evaluation(PropertyValues values) {
     return sign == Numbers.FAILED ? Verdict.FAILED : Verdict.of(sign == 0);
   }
 
-  /** A truth value is compared with text only if the text stands on the left. */
+  /**
+   * A boolean can be compared with a string only if the string is the left operand.
+   */
   private static Verdict equalTruth(Verdict left, Value right) {
     return switch (right) {
       case Verdict other -> Verdict.of(left == other);
@@ -135,7 +139,9 @@ record Evaluation(PropertyValues values) {
         : Verdict.UNKNOWN;
   }
 
-  /** Nothing contains the empty text, and something missing contains and lacks nothing. */
+  /**
+   * The result is false, even when negated, if the substring is empty or the value is missing.
+   */
   private Verdict part(Part part) {
     if (part.text().isEmpty()) {
       return Verdict.FALSE;

@@ -4,45 +4,52 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The tree of a filter expression. Immutable. The kinds of nodes are those of Apache RocketMQ's
- * grammar (module {@code filter}, {@code SelectorParser.jj}), so that both give every message the
- * same verdict.
+ * The syntax tree of a filter expression. Immutable. The node types follow Apache RocketMQ's grammar (module {@code filter}, {@code SelectorParser.jj}), so that both brokers evaluate every message to the same result.
  */
 sealed interface Expression {
 
-  /** An expression that is true or false. */
+  /**
+   * A boolean expression.
+   */
   sealed interface Condition extends Expression {}
 
   /**
-   * A property of the message; always text.
-   *
-   * @param slot its number among the properties that the whole expression names
+   * A message property, which is always a string.
+   * @param slot the property's index among all properties that the expression references
    */
   record Property(String name, int slot) implements Expression {}
 
-  /** A text, as written or as a message has it. */
+  /**
+   * A string literal, or the value of a message property.
+   */
   record Text(String value) implements Expression, Value {}
 
   /**
-   * @param wide true if it does not fit 32 bits: text that is compared with it may then need 64
-   * @param signed true if a minus stands before it
+   * An integer.
+   * @param wide true if the value does not fit in 32 bits; a string compared with it may then use 64 bits
+   * @param signed true if the literal has a leading minus sign
    */
   record Whole(long value, boolean wide, boolean signed) implements Expression, Value {}
 
   /**
    * A number with a fraction or an exponent.
-   *
-   * @param signed true if a minus stands before it
+   * @param signed true if the literal has a leading minus sign
    */
   record Real(double value, boolean signed) implements Expression, Value {}
 
-  /** A minus before anything but a number: has no value. */
+  /**
+   * A unary minus applied to anything other than a number literal. Has no value.
+   */
   record Negation(Expression of) implements Expression {}
 
-  /** The words TRUE, FALSE and NULL. */
+  /**
+   * The literals TRUE, FALSE and NULL.
+   */
   record Truth(Verdict verdict) implements Condition {}
 
-  /** A property where a condition should be: text is not true. */
+  /**
+   * A property used as a condition. A string never evaluates to true.
+   */
   record Flag(Property property) implements Condition {}
 
   record Not(Condition condition) implements Condition {}
@@ -64,7 +71,9 @@ sealed interface Expression {
   /** CONTAINS, STARTSWITH, ENDSWITH, with or without NOT. */
   record Part(Expression of, Place place, String text, boolean negated) implements Condition {}
 
-  /** How two numbers may stand to each other. */
+  /**
+   * A relational operator on numbers.
+   */
   enum Order {
     LESS("<"),
     LESS_OR_EQUAL("<="),
@@ -81,7 +90,9 @@ sealed interface Expression {
       return symbol;
     }
 
-    /** True if a comparison with this sign is what the operator asks for. */
+    /**
+     * Whether a comparison result with this sign satisfies the operator.
+     */
     boolean holds(int sign) {
       return switch (this) {
         case LESS -> sign < 0;
@@ -92,7 +103,9 @@ sealed interface Expression {
     }
   }
 
-  /** Where a text must be found in another. */
+  /**
+   * The position at which a substring must occur.
+   */
   enum Place {
     ANYWHERE,
     START,

@@ -1,6 +1,8 @@
 package io.escrowmq.broker.filter;
 
-/** A filter expression that means nothing: where, why, and what to write instead. */
+/**
+ * Reports an invalid filter expression, with the position, the problem and a remedy.
+ */
 final class FilterSyntaxException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -10,9 +12,9 @@ final class FilterSyntaxException extends RuntimeException {
   private final String remedy;
 
   /**
-   * @param at position in the expression, from 0
-   * @param problem half a sentence: what is wrong
-   * @param remedy a sentence: what to write
+   * @param at the zero-based position in the expression
+   * @param problem a clause that describes the error
+   * @param remedy a sentence that says how to correct the error
    */
   FilterSyntaxException(int at, String problem, String remedy) {
     super(problem, null, false, false);
@@ -28,7 +30,9 @@ final class FilterSyntaxException extends RuntimeException {
     return remedy;
   }
 
-  /** A text of the user's, short enough for a message. */
+  /**
+   * Truncates user input for use in an error message.
+   */
   static String shortened(String text) {
     return text.length() <= SHOWN_LENGTH ? text : text.substring(0, SHOWN_LENGTH) + "...";
   }

@@ -8,15 +8,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Compiles subscriptions. An expression is compiled when it is first needed and shared by all that
- * write the same; the compiled ones are bounded in number and in size, and those not used for
- * longest go first. Thread-safe; never blocks.
+ * Compiles subscriptions into filters. An SQL92 expression is compiled on first use and shared by all subscriptions with the same text. The cache is bounded by entry count and total length, and evicts the least recently used entry first. Thread-safe; never blocks.
  */
 public final class Filters {
 
   static final int MAX_KEPT = 1_000;
 
-  /** Most characters of all expressions kept, together. */
+  /**
+   * The maximum total length of all cached expressions, in characters.
+   */
   static final long MAX_KEPT_LENGTH = 1_000_000;
 
   private static final int SHOWN_BEFORE = 12;
@@ -26,7 +26,7 @@ public final class Filters {
   private long length;
 
   /**
-   * @throws BrokerException with {@link ErrorCode#FILTER_INVALID} saying what is wrong and where
+   * @throws BrokerException with {@link ErrorCode#FILTER_INVALID} if the filter is invalid; the message gives the problem and its position
    */
   public MessageFilter of(Subscription subscription) {
     return switch (subscription.expressionType()) {
@@ -38,7 +38,7 @@ public final class Filters {
               ErrorCode.FILTER_INVALID,
               "a filter class for topic "
                   + subscription.topic()
-                  + " is refused: this server runs no code of its clients",
+                  + " is rejected: this server does not run client code",
               "Subscribe with tags (a || b) or with a SQL92 expression over the properties.");
       default ->
           throw new BrokerException(
@@ -47,7 +47,7 @@ public final class Filters {
                   + subscription.topic()
                   + " has the unknown type "
                   + FilterSyntaxException.shortened(subscription.expressionType()),
-              "Subscribe with type TAG (a || b) or SQL92 (a > 5), in capitals.");
+              "Subscribe with type TAG (a || b) or SQL92 (a > 5), in upper case.");
     };
   }
 
@@ -68,7 +68,7 @@ public final class Filters {
           ErrorCode.FILTER_INVALID,
           "the SQL92 filter of topic "
               + subscription.topic()
-              + " is wrong at "
+              + " is invalid at "
               + place(expression, e.at())
               + ": "
               + e.getMessage(),

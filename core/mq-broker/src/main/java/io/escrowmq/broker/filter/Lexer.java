@@ -7,8 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Cuts a filter expression into words (source of the lexical rules: Apache RocketMQ 5.x, {@code
- * filter/.../SelectorParser.jj}). Not thread-safe.
+ * Splits a filter expression into tokens (source of the lexical rules: Apache RocketMQ 5.x, {@code filter/.../SelectorParser.jj}). Not thread-safe.
  */
 final class Lexer {
 
@@ -33,7 +32,9 @@ final class Lexer {
     this.read = BLANK.matcher(source);
   }
 
-  /** The next word; {@link Kind#END} again and again after the last. */
+  /**
+   * Returns the next token. After the last token, every call returns {@link Kind#END}.
+   */
   Token next() {
     int start;
     do {
@@ -61,7 +62,9 @@ final class Lexer {
     throw unknown(source.charAt(at));
   }
 
-  /** True if such a thing stands here; it is passed then. */
+  /**
+   * If the pattern matches at the current position, advances past the match and returns true.
+   */
   private boolean reads(Pattern wanted) {
     boolean found = read.usePattern(wanted).region(at, source.length()).lookingAt();
     at = found ? read.end() : at;
@@ -73,7 +76,7 @@ final class Lexer {
       throw new FilterSyntaxException(
           start,
           "the number " + FilterSyntaxException.shortened(digits) + " begins with a zero",
-          "Leave the zeros out, or quote it if it is a text.");
+          "Remove the leading zeros, or quote the value if it is a string.");
     }
     return new Token(Kind.WHOLE, digits, start);
   }
@@ -84,7 +87,7 @@ final class Lexer {
       int quote = source.indexOf('\'', at + 1);
       if (quote < 0) {
         throw new FilterSyntaxException(
-            start, "a text does not end", "Close it with '; write '' for a quote inside it.");
+            start, "a string literal is not terminated", "Close it with '; write '' for a quote inside it.");
       }
       text.append(source, at + 1, quote);
       at = quote + 1;
@@ -97,21 +100,21 @@ final class Lexer {
 
   private FilterSyntaxException unknown(char character) {
     if (source.startsWith("/*", at)) {
-      return new FilterSyntaxException(at, "a comment does not end", "Close it with */.");
+      return new FilterSyntaxException(at, "a comment is not terminated", "Close it with */.");
     }
     String remedy =
         switch (character) {
           case '!' -> "Write <> for 'not equal'.";
-          case '"', '`' -> "Put texts into single quotes; property names need none.";
+          case '"', '`' -> "Enclose strings in single quotes; property names need no quotes.";
           case '&' -> "Write AND.";
           case '|' -> "Write OR.";
           default ->
-              "Property names are letters (a to z), digits, _ and $; texts stand in single quotes.";
+              "Property names consist of letters (a to z), digits, _ and $; strings are" + " enclosed in single quotes.";
         };
     String shown =
         character < ' ' || character > '~'
             ? String.format(Locale.ROOT, "U+%04X", (int) character)
             : Character.toString(character);
-    return new FilterSyntaxException(at, "the character " + shown + " has no meaning here", remedy);
+    return new FilterSyntaxException(at, "the character " + shown + " is not allowed here", remedy);
   }
 }

@@ -2,12 +2,18 @@ package io.escrowmq.broker.filter;
 
 import io.escrowmq.spi.storage.Message;
 
-/** Which messages of a topic a group wants. Immutable and thread-safe. */
+/**
+ * Selects the messages of a topic that match a group's subscription. Immutable and thread-safe.
+ */
 public sealed interface MessageFilter permits TagFilter, PropertyFilter, PathFilter {
 
-  /** True if no message needs to be looked at. */
+  /**
+   * Whether every message matches, so that no message needs to be inspected.
+   */
   boolean wantsAll();
 
-  /** True if the group wants the message. Never fails and never blocks. */
+  /**
+   * Whether the message matches the subscription. Never throws and never blocks.
+   */
   boolean matches(Message message);
 }

@@ -5,24 +5,27 @@ import io.escrowmq.broker.filter.Expression.Text;
 import io.escrowmq.broker.filter.Expression.Whole;
 
 /**
- * Comparing numbers with numbers and with text. As in Apache RocketMQ 5.x ({@code
- * filter/.../ComparisonExpression}) the number says how text is read: beside a whole number of 32
- * bits the text must be one too, beside one of 64 bits likewise, beside any other and beside other
- * text it must be what Java reads as a {@code double}.
+ * Compares numbers with numbers and with strings. As in Apache RocketMQ 5.x ({@code filter/.../ComparisonExpression}), the other operand determines how a string is parsed: as a 32-bit integer when compared with a 32-bit integer, as a 64-bit integer when compared with a 64-bit integer, and as a Java {@code double} when compared with any other number or with another string.
  */
 final class Numbers {
 
-  /** The result of a comparison that cannot be made. */
+  /**
+   * The result when the operands cannot be compared.
+   */
   static final int FAILED = Integer.MIN_VALUE;
 
   private static final int RADIX = 10;
 
-  /** Positive, as nothing that {@link #negative} reads. */
+  /**
+   * A positive sentinel, because {@link #negative} never parses a positive value.
+   */
   private static final long NO_NUMBER = 1;
 
   private Numbers() {}
 
-  /** Below, at or above zero as left is to right, or {@link #FAILED}. Verdicts are no numbers. */
+  /**
+   * Returns a negative number, zero or a positive number as left is less than, equal to or greater than right, or {@link #FAILED}. Truth values are not numbers.
+   */
   static int compare(Value left, Value right) {
     return switch (left) {
       case Text text -> compareText(text.value(), right);
@@ -57,7 +60,9 @@ final class Numbers {
     return sign == FAILED ? FAILED : -sign;
   }
 
-  /** Reads whole numbers as Java's parseInt and parseLong do, without exceptions. */
+  /**
+   * Parses the string as parseInt or parseLong would, but without exceptions, and compares it with the integer.
+   */
   private static int compareWhole(String text, Whole whole) {
     boolean minus = text.startsWith("-");
     int start = minus || text.startsWith("+") ? 1 : 0;
@@ -67,8 +72,7 @@ final class Numbers {
   }
 
   /**
-   * The digits as a negative number, because there is one more of these than of positive ones; or
-   * {@link #NO_NUMBER}.
+   * Parses the digits as a negative number, because the negative range is larger than the positive range by one. Returns {@link #NO_NUMBER} if they are invalid or out of range.
    */
   private static long negative(String text, int start, long limit) {
     if (start == text.length()) {
@@ -104,7 +108,9 @@ final class Numbers {
     }
   }
 
-  /** A quick look that spares most words an exception. */
+  /**
+   * A fast pre-check that avoids an exception for most non-numeric strings.
+   */
   private static boolean isReal(String text) {
     int at = 0;
     while (at < text.length() && text.charAt(at) <= ' ') {
@@ -115,7 +121,7 @@ final class Numbers {
     }
     return switch (text.charAt(at)) {
       case '0', '1', '2', '3', '4', '5', '6', '7', '8', '9', '+', '-', '.' -> true;
-      // NaN and Infinity are numbers to Java.
+      // Java parses NaN and Infinity as numbers.
       case 'N', 'I' -> true;
       default -> false;
     };

@@ -10,8 +10,7 @@ import io.escrowmq.broker.filter.Expression.Truth;
 import io.escrowmq.broker.filter.Expression.Whole;
 
 /**
- * What may stand beside an operator, decided before any message is seen (source of the rules:
- * Apache RocketMQ 5.x, {@code filter/.../ComparisonExpression} and {@code ConstantExpression}).
+ * Validates operands at parse time (source of the rules: Apache RocketMQ 5.x, {@code filter/.../ComparisonExpression} and {@code ConstantExpression}).
  */
 final class Operands {
 
@@ -24,19 +23,23 @@ final class Operands {
       case Text _, Whole _, Real _, Negation _ ->
           throw new FilterSyntaxException(
               at,
-              "a condition is needed here, and this is only a value",
-              "Compare it with something, for example a = 5.");
+              "expected a condition, but found a value",
+              "Use the value in a comparison, for example a = 5.");
     };
   }
 
-  /** Refuses what is beside {@code =} or {@code <>} without sense. */
+  /**
+   * Rejects NULL as an operand of {@code =} or {@code <>}.
+   */
   static void checkEqual(Expression operand, int at) {
     if (operand instanceof Truth truth && truth.verdict() == Verdict.UNKNOWN) {
-      throw new FilterSyntaxException(at, "nothing equals NULL", "Write IS NULL or IS NOT NULL.");
+      throw new FilterSyntaxException(at, "NULL cannot be compared with = or <>", "Write IS NULL or IS NOT NULL.");
     }
   }
 
-  /** Refuses comparing TRUE or FALSE with another constant. */
+  /**
+   * Rejects a comparison of TRUE or FALSE with a string or an unsigned number literal.
+   */
   static void checkComparable(Expression left, Expression right, int at) {
     boolean constant =
         switch (right) {
@@ -47,42 +50,47 @@ final class Operands {
         };
     if (left instanceof Truth && constant) {
       throw new FilterSyntaxException(
-          at, "TRUE and FALSE equal no number and no text", "Compare a property with them.");
+          at, "TRUE and FALSE cannot be compared with a number or a string", "Compare a property with them.");
     }
   }
 
-  /** Refuses what has no order. */
+  /**
+   * Rejects operands that cannot be ordered: string literals and conditions.
+   */
   static void checkOrdered(Expression operand, String operator, int at) {
     switch (operand) {
       case Text text ->
           throw new FilterSyntaxException(
               at,
               operator
-                  + " and its like compare numbers, not the text '"
+                  + " compares numbers, not the string '"
                   + FilterSyntaxException.shortened(text.value())
                   + "'",
-              "Leave out the quotes, or compare with =, <> or IN.");
+              "Remove the quotes, or compare with =, <> or IN.");
       case Condition _ ->
           throw new FilterSyntaxException(
               at,
-              operator + " and its like compare numbers, not a condition",
-              "NOT and a comparison before it bind tighter: add parentheses, for example"
-                  + " NOT (a > 5).");
+              operator + " compares numbers, not a condition",
+              "NOT and a preceding comparison have higher precedence: add parentheses, for" + " example NOT (a > 5).");
       case Property _, Whole _, Real _, Negation _ -> {
-        // Numbers, or what may be one.
+        // These operands are numbers or may evaluate to numbers.
       }
     }
   }
 
-  /** Refuses BETWEEN with constants that leave no room. */
+  /**
+   * Rejects BETWEEN with constant bounds that form an empty range.
+   */
   static void checkBounds(Expression low, Expression high, int at) {
     if (isUnsigned(low) && isUnsigned(high) && Numbers.compare((Value) high, (Value) low) < 0) {
       throw new FilterSyntaxException(
-          at, "the first bound is above the second", "Write BETWEEN 1 AND 5, not 5 AND 1.");
+          at, "the lower bound is greater than the upper bound", "Write BETWEEN 1 AND 5, not 5 AND 1.");
     }
   }
 
-  /** A whole number: 32 bits if it fits, else 64. */
+  /**
+   * Parses an integer literal as 32 bits if it fits, otherwise as 64 bits.
+   */
   static Whole whole(Token token) {
     try {
       long value = Long.parseLong(token.text());
@@ -91,24 +99,26 @@ final class Operands {
       throw new FilterSyntaxException(
           token.at(),
           "the number " + token.shown() + " is above " + Long.MAX_VALUE,
-          "Write a smaller one, or one with a fraction or an exponent.");
+          "Write a smaller number, or a number with a fraction or an exponent.");
     }
   }
 
-  /** A number with a fraction or an exponent. */
+  /**
+   * Parses a number with a fraction or an exponent.
+   */
   static Real real(Token token) {
     double value = Double.parseDouble(token.text());
     if (Double.isInfinite(value)) {
       throw new FilterSyntaxException(
           token.at(),
           "the number " + token.shown() + " is above " + Double.MAX_VALUE,
-          "Write a smaller one.");
+          "Write a smaller number.");
     }
     if (value == 0 && hasDigitAboveZero(token.text())) {
       throw new FilterSyntaxException(
           token.at(),
           "the number " + token.shown() + " is below " + Double.MIN_VALUE,
-          "Write a larger one, or 0.");
+          "Write a larger number, or 0.");
     }
     return new Real(value, false);
   }

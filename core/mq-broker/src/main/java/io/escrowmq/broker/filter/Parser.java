@@ -29,27 +29,33 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a filter expression by recursive descent (source of the grammar and of its precedence:
- * Apache RocketMQ 5.x, {@code filter/.../SelectorParser.jj}). From loose to tight: OR, AND, the
- * equalities with IS NULL, the other comparisons, and then NOT and the signs; so {@code NOT a = 5}
- * is {@code (NOT a) = 5}. Other than the original it refuses words after the end of the expression.
- * Reads one expression; not thread-safe.
+ * A recursive-descent parser for filter expressions (source of the grammar and its precedence: Apache RocketMQ 5.x, {@code filter/.../SelectorParser.jj}). Precedence from lowest to highest: OR, AND, equality and IS NULL, the other comparisons, then NOT and the signs; so {@code NOT a = 5} means {@code (NOT a) = 5}. Unlike RocketMQ's parser, this parser rejects tokens after the end of the expression. An instance parses one expression and is not thread-safe.
  */
 final class Parser {
 
-  /** Longest expression, in characters. */
+  /**
+   * The maximum length of an expression, in characters.
+   */
   static final int MAX_LENGTH = 32_768;
 
-  /** Deepest nesting of parentheses, NOT and signs. */
+  /**
+   * The maximum nesting depth of parentheses, NOT and signs.
+   */
   static final int MAX_NESTING = 64;
 
-  /** Most comparisons in a row without parentheses, as in {@code a = b = c}. */
+  /**
+   * The maximum number of chained comparisons without parentheses, as in {@code a = b = c}.
+   */
   static final int MAX_CHAIN = 4;
 
-  /** Most properties that one expression may name. */
+  /**
+   * The maximum number of distinct properties in one expression.
+   */
   static final int MAX_PROPERTIES = 128;
 
-  /** Words that a value can begin with. */
+  /**
+   * The keywords and operators that can begin a primary expression.
+   */
   private static final Set<String> VALUES = Set.of("TRUE", "FALSE", "NULL", "(");
 
   private final Lexer lexer;
@@ -62,18 +68,20 @@ final class Parser {
     this.token = lexer.next();
   }
 
-  /** The condition, and the names of its properties in the order of their slots. */
+  /**
+   * The parsed condition, and the names of its properties in slot order.
+   */
   record Parsed(Condition condition, List<String> properties) {}
 
   /**
-   * @throws FilterSyntaxException saying where it is wrong
+   * @throws FilterSyntaxException if the expression is invalid; the exception gives the position
    */
   static Parsed parse(String source) {
     if (source.length() > MAX_LENGTH) {
       throw new FilterSyntaxException(
           MAX_LENGTH,
-          "it has " + source.length() + " characters, more than " + MAX_LENGTH,
-          "Shorten it, or let the producer set a property that says what to select.");
+          "the expression has " + source.length() + " characters, more than " + MAX_LENGTH,
+          "Shorten the expression, or have the producer set a property to filter on.");
     }
     Parser parser = new Parser(source);
     Condition condition = parser.whole();
@@ -84,15 +92,15 @@ final class Parser {
     int start = token.at();
     if (token.kind() == Kind.END) {
       throw new FilterSyntaxException(
-          start, "it is empty", "Write a condition, for example a > 5 AND b = 'x'.");
+          start, "the expression is empty", "Write a condition, for example a > 5 AND b = 'x'.");
     }
     Expression expression = or();
     if (token.kind() != Kind.END) {
       throw new FilterSyntaxException(
           token.at(),
-          "after a complete condition comes " + token.shown(),
+          "a complete condition is followed by " + token.shown(),
           token.kind() == Kind.NAME && token.text().equalsIgnoreCase("LIKE")
-              ? "Write CONTAINS, STARTSWITH or ENDSWITH; LIKE is not part of these filters."
+              ? "Write CONTAINS, STARTSWITH or ENDSWITH; LIKE is not supported."
               : "Join conditions with AND or OR, and check the parentheses.");
     }
     return Operands.condition(expression, start);
@@ -106,7 +114,9 @@ final class Parser {
     return joined("AND", this::equality, And::new);
   }
 
-  /** The conditions that the word joins; without the word whatever stands here. */
+  /**
+   * Parses operands joined by the given keyword. If the keyword does not follow the first operand, returns that operand.
+   */
   private Expression joined(
       String word, Supplier<Expression> part, Function<List<Condition>, Expression> join) {
     int at = token.at();
@@ -162,7 +172,9 @@ final class Parser {
     }
   }
 
-  /** The comparison that begins with this operand, or null if no operator follows. */
+  /**
+   * Parses the comparison that has the given left operand, or returns null if no operator follows.
+   */
   private @Nullable Expression comparison(Expression left, int start) {
     Token operator = token;
     Order order =
@@ -189,8 +201,8 @@ final class Parser {
         if (negated) {
           throw new FilterSyntaxException(
               operator.at(),
-              "NOT stands before " + token.shown(),
-              "Here it may stand before IN, BETWEEN, CONTAINS, STARTSWITH and ENDSWITH only.");
+              "NOT is followed by " + token.shown(),
+              "Here NOT may only precede IN, BETWEEN, CONTAINS, STARTSWITH or ENDSWITH.");
         }
         yield null;
       }
@@ -233,7 +245,7 @@ final class Parser {
     if (!(left instanceof Property property)) {
       throw new FilterSyntaxException(
           start,
-          "before IN must stand the name of a property",
+          "IN must be preceded by a property name",
           "Write a IN ('x', 'y') or a NOT IN ('x', 'y').");
     }
     advance();
@@ -251,8 +263,8 @@ final class Parser {
     if (token.kind() != Kind.TEXT) {
       throw new FilterSyntaxException(
           token.at(),
-          operator + " wants a text in single quotes, not " + token.shown(),
-          "Quote it, numbers too: '5'. These filters know no other operand here.");
+          operator + " requires a string in single quotes, not " + token.shown(),
+          "Quote the operand, even if it is a number: '5'. No other kind of operand is" + " supported here.");
     }
     String text = token.text();
     advance();
@@ -283,8 +295,7 @@ final class Parser {
       throw new FilterSyntaxException(
           first.at(),
           "a value is missing before " + first.shown(),
-          "There must be a property name, a number, a 'text', TRUE, FALSE, NULL or a part in"
-              + " parentheses.");
+          "Write a property name, a number, a 'string', TRUE, FALSE, NULL or an expression" + " in parentheses.");
     }
     advance();
     return switch (first.kind()) {
@@ -317,21 +328,23 @@ final class Parser {
     if (properties.size() == MAX_PROPERTIES) {
       throw new FilterSyntaxException(
           name.at(),
-          "more than " + MAX_PROPERTIES + " different properties are named",
-          "Let the producer set one property that says what to select.");
+          "more than " + MAX_PROPERTIES + " different properties are referenced",
+          "Have the producer set a single property to filter on.");
     }
     Property property = new Property(name.text(), properties.size());
     properties.put(name.text(), property);
     return property;
   }
 
-  /** One level deeper: bounds the stack here and in the evaluation. */
+  /**
+   * Parses one nesting level. The depth limit bounds stack use during both parsing and evaluation.
+   */
   private Expression nested(Supplier<Expression> level) {
     if (++nesting > MAX_NESTING) {
       throw new FilterSyntaxException(
           token.at(),
-          "it is nested more than " + MAX_NESTING + " levels deep",
-          "Leave out parentheses that change nothing.");
+          "the expression is nested more than " + MAX_NESTING + " levels deep",
+          "Remove redundant parentheses.");
     }
     Expression inner = level.get();
     nesting--;
@@ -342,7 +355,7 @@ final class Parser {
     if (links >= MAX_CHAIN) {
       throw new FilterSyntaxException(
           operator.at(),
-          "more than " + MAX_CHAIN + " comparisons stand in a row",
+          "more than " + MAX_CHAIN + " comparisons are chained",
           "Join comparisons with AND or OR.");
     }
   }

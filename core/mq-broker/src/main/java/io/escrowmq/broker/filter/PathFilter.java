@@ -5,10 +5,14 @@ import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Message;
 
-/** Wants messages by the path that devices know them by. */
+/**
+ * Selects messages by their device path.
+ */
 record PathFilter(String filter) implements MessageFilter {
 
-  /** Compiles a filter of paths, or refuses it. */
+  /**
+   * Compiles a path filter, or rejects it if it is invalid.
+   */
   static PathFilter of(String filter) {
     try {
       DevicePaths.checkFilter(filter);

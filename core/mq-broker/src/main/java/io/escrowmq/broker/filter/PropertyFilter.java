@@ -3,11 +3,13 @@ package io.escrowmq.broker.filter;
 import io.escrowmq.broker.filter.Parser.Parsed;
 import io.escrowmq.spi.storage.Message;
 
-/** A compiled SQL92 expression: wants the messages for which it is true. */
+/**
+ * A compiled SQL92 expression. Selects the messages for which the expression is true.
+ */
 record PropertyFilter(Parsed parsed) implements MessageFilter {
 
   /**
-   * @throws FilterSyntaxException saying where it is wrong
+   * @throws FilterSyntaxException if the expression is invalid; the exception gives the position
    */
   static PropertyFilter of(String expression) {
     return new PropertyFilter(Parser.parse(expression));
@@ -23,7 +25,9 @@ record PropertyFilter(Parsed parsed) implements MessageFilter {
     return verdict(message.propertiesText()) == Verdict.TRUE;
   }
 
-  /** What the expression says about a message with these properties, given in their text form. */
+  /**
+   * Evaluates the expression against message properties in their text form.
+   */
   Verdict verdict(String propertiesText) {
     PropertyValues values = new PropertyValues(parsed.properties(), propertiesText);
     return new Evaluation(values).verdict(parsed.condition());

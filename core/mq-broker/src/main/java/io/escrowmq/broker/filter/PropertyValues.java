@@ -7,9 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of one message that an expression names, picked out of the text form in one pass;
- * of a repeated name the last value counts, and a property without a value is missing (source:
- * Apache RocketMQ 5.x, {@code MessageDecoder.string2messageProperties}).
+ * The values of the properties that an expression references, extracted from one message's property text in a single pass. If a name is repeated, the last value wins; a property with an empty value counts as missing (source: Apache RocketMQ 5.x, {@code MessageDecoder.string2messageProperties}).
  */
 final class PropertyValues {
 
@@ -34,7 +32,9 @@ final class PropertyValues {
     }
   }
 
-  /** The value, or unknown if the message has none. */
+  /**
+   * Returns the property's value, or unknown if the message does not have the property.
+   */
   Value of(Property property) {
     Text value = found[property.slot()];
     return value == null ? Verdict.UNKNOWN : value;

@@ -9,14 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Wants messages by their tag. Tags are compared by Java's {@code String.hashCode} as RocketMQ's
- * broker does; clients compare the text again and drop the few that only look alike.
+ * Selects messages by tag. Tags are compared by {@code String.hashCode}, as in RocketMQ's broker; clients compare the tag text again and drop hash collisions.
  */
 record TagFilter(Set<Integer> hashes) implements MessageFilter {
 
   static final TagFilter ALL = new TagFilter(Set.of());
 
-  /** Compiles tags separated by {@code ||}, or refuses them. */
+  /**
+   * Compiles tags separated by {@code ||}, or rejects an expression that contains no tag.
+   */
   static TagFilter of(String tags) {
     String expression = tags.strip();
     if (expression.isEmpty() || expression.equals(Subscription.ALL)) {

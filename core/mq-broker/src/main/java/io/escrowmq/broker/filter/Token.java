@@ -3,10 +3,9 @@ package io.escrowmq.broker.filter;
 import java.util.Locale;
 
 /**
- * A word of a filter expression.
- *
- * @param text as written; for {@link Kind#TEXT} what is meant, without quotes
- * @param at position in the expression, from 0
+ * A token of a filter expression.
+ * @param text the source text; for {@link Kind#TEXT}, the unescaped string without quotes
+ * @param at the zero-based position in the expression
  */
 record Token(Kind kind, String text, int at) {
 
@@ -20,12 +19,16 @@ record Token(Kind kind, String text, int at) {
     END
   }
 
-  /** The keyword in capitals, or the operator; empty for everything else. */
+  /**
+   * Returns the keyword in upper case or the operator, or an empty string for any other token.
+   */
   String word() {
     return kind == Kind.WORD ? text.toUpperCase(Locale.ROOT) : "";
   }
 
-  /** For messages to people. */
+  /**
+   * Returns the token as shown in error messages.
+   */
   String shown() {
     return switch (kind) {
       case END -> "the end";

@@ -1,12 +1,7 @@
 package io.escrowmq.broker.filter;
 
 /**
- * What a condition says about a message. Only {@link #TRUE} delivers it.
- *
- * <p>{@link #UNKNOWN} is SQL's third truth value and at the same time the value of everything that
- * is missing. {@link #FAILED} is the end of the evaluation: two values cannot be compared, and
- * whatever else the expression says no longer counts (source: Apache RocketMQ 5.x, where an
- * exception ends the evaluation and the broker keeps the message back).
+ * The result of evaluating a condition against a message. Only {@link #TRUE} delivers the message. <p>{@link #UNKNOWN} is SQL's third truth value, and also the value of anything that is missing. {@link #FAILED} means that two values could not be compared; it ends the evaluation, and the rest of the expression is ignored (source: Apache RocketMQ 5.x, where an exception ends the evaluation and the broker does not deliver the message).
  */
 enum Verdict implements Value {
   TRUE,

@@ -1,10 +1,5 @@
 /**
- * Which messages of a topic a consumer group wants: by tags, or by a SQL92 expression over the
- * message's properties.
- *
- * <p>Start at {@link io.escrowmq.broker.filter.Filters}, which compiles an expression once and
- * shares the result. {@code Lexer} and {@code Parser} turn text into the tree {@code Expression},
- * {@code Evaluation} asks the tree about one message.
+ * Message filtering for consumer groups, by tags or by an SQL92 expression over message properties. <p>Start at {@link io.escrowmq.broker.filter.Filters}, which compiles each expression once and shares the result. {@link Lexer} and {@link Parser} turn text into an {@link Expression} tree, and {@link Evaluation} evaluates the tree against one message.
  */
 @NullMarked
 package io.escrowmq.broker.filter;

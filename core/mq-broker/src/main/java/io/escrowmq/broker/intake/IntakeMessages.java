@@ -24,14 +24,15 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What becomes of a row that an application left in its database: the same that becomes of a
- * message that a client sends.
+ * Converts rows of an intake table into messages, with the same validation and encoding as for messages that clients send.
  */
 public final class IntakeMessages {
 
   private static final String PRODUCER_GROUP = "escrowmq-intake";
 
-  /** Of an id in a unique key; the time stands above them. */
+  /**
+   * The number of low bits of the row id that go into a unique key. The enqueue time occupies the bits above them.
+   */
   private static final int ID_BITS = 20;
 
   private final Topics topics;
@@ -51,11 +52,9 @@ public final class IntakeMessages {
   public record Planned(IntakeRow row, AdmittedMessage.MessageWrite write) {}
 
   /**
-   * Decides where a row goes; creates its topic if the rules allow it, which blocks.
-   *
-   * @param source number of the table it comes from
-   * @throws BrokerException if it cannot be sent: never if the kind of the code is {@link
-   *     ErrorCode.Kind#USER}, not now otherwise
+   * Determines the destination of a row. Creates the topic if the settings allow it, which blocks.
+   * @param source the id of the row's source table
+   * @throws BrokerException if the row cannot be sent: permanently if the code's kind is {@link ErrorCode.Kind#USER}, otherwise temporarily
    */
   public Planned plan(IntakeRow row, long source) {
     return Failures.translate(() -> {
@@ -69,9 +68,7 @@ public final class IntakeMessages {
   }
 
   /**
-   * The unique key of a row, as {@code escrowmq_send} tells it to the application. The time is in
-   * it because ids alone can come again, see {@link io.escrowmq.spi.storage.MovedRows}: consumers
-   * would take the new message for one that they know.
+   * Returns the unique key of a row, the same value that {@code escrowmq_send} returns to the application. The key includes the enqueue time because row ids can be reused (see {@link io.escrowmq.spi.storage.MovedRows}), and consumers would then mistake a new message for a duplicate.
    */
   public static String uniqueKey(long source, IntakeRow row) {
     long number = row.enqueuedAtMs() << ID_BITS | row.id() & (1L << ID_BITS) - 1;
@@ -79,7 +76,9 @@ public final class IntakeMessages {
     return (hex.toHexDigits(source) + hex.toHexDigits(number)).toUpperCase(Locale.ROOT);
   }
 
-  /** The topic of a row, and those to which it has a saga send. */
+  /**
+   * Returns the row's topic and, if the row starts a saga, the topics to which the saga sends.
+   */
   public List<String> topicsOf(IntakeRow row) {
     List<String> all = new ArrayList<>(List.of(row.topic()));
     if (topics.isOfSagas(row.topic()) && row.defect().isEmpty()) {
@@ -100,7 +99,7 @@ public final class IntakeMessages {
     all.forEach((name, value) -> {
       if (name.isEmpty() || ends(name) || ends(value)) {
         throw illegal(
-            "a property has no name, or a character that ends properties (U+0001 or U+0002)",
+            "a property has an empty name or contains a property separator (U+0001 or U+0002)",
             "Correct the row.");
       }
     });

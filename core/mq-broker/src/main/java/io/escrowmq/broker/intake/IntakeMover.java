@@ -31,10 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the rows of one intake table into queues: reads what is committed, oldest first, writes it
- * as one batch, in whose commit the rows go. One batch at a time, so that messages of one key stay
- * in order. A row that can never be sent is put aside; one that cannot be taken now is left out for
- * a while.
+ * Moves the rows of one intake table into queues. Reads committed rows, oldest first, and writes them as one batch whose commit also removes the rows. Only one batch is in flight at a time, so that messages with the same ordering key stay in order. A row that can never be sent is set aside as rejected; a row that fails temporarily is postponed.
  */
 public final class IntakeMover implements Runnable {
 
@@ -46,10 +43,14 @@ public final class IntakeMover implements Runnable {
   private static final Duration POSTPONED = Duration.ofSeconds(5);
   private static final Duration LOOK = Duration.ofMillis(5);
 
-  /** So many found at once say that more come than a thousand a second. */
+  /**
+   * A poll that finds this many rows indicates a rate above 1,000 rows per second.
+   */
   private static final int SEVERAL_ROWS = 6;
 
-  /** A look costs as much as thirty rows: while many come, they share it. */
+  /**
+   * A poll costs as much as moving thirty rows, so at high rates a longer interval spreads that cost over more rows.
+   */
   private static final Duration SHARED_LOOK = Duration.ofMillis(20);
 
   private static final Duration SLOW_LOOK = Duration.ofMillis(200);
@@ -67,7 +68,9 @@ public final class IntakeMover implements Runnable {
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  /** The number of the table; empty until it was checked, and again after trouble. */
+  /**
+   * The id of the source table. Empty until the table has been checked, and again after a storage failure.
+   */
   private OptionalLong source = OptionalLong.empty();
 
   private volatile boolean started;
@@ -83,7 +86,9 @@ public final class IntakeMover implements Runnable {
     this.countedNs = busyNs - COUNT_EVERY.toNanos();
   }
 
-  /** What a mover works with. */
+  /**
+   * The components that a mover uses.
+   */
   public record World(
       Gate gate,
       IntakeMessages messages,
@@ -91,10 +96,14 @@ public final class IntakeMover implements Runnable {
       Counters counters,
       TimeSource time) {}
 
-  /** A row that is left out until some time, and with it those of its ordering key. */
+  /**
+   * A row that is skipped until the given time, together with all rows that have the same ordering key.
+   */
   private record Postponed(long untilNs, String orderingKey) {}
 
-  /** What a mover counts. Thread-safe. */
+  /**
+   * A mover's counters and gauges. Thread-safe.
+   */
   public static final class Tally {
     public final LongAdder moved = new LongAdder();
     public final LongAdder rejected = new LongAdder();
@@ -108,10 +117,8 @@ public final class IntakeMover implements Runnable {
   }
 
   /**
-   * Looks whether the table is fit for use, before the mover runs. A database that is away is no
-   * reason not to start.
-   *
-   * @throws StorageException.Unavailable if an administrator has to do something
+   * Checks that the table is usable before the mover runs. An unreachable database does not prevent startup.
+   * @throws StorageException.Unavailable if an administrator must intervene
    */
   public void check() {
     try {
@@ -129,7 +136,9 @@ public final class IntakeMover implements Runnable {
     Thread _ = Thread.ofVirtual().name("intake-" + name).start(this);
   }
 
-  /** Ends the run after what it is doing. */
+  /**
+   * Asks the mover to stop after its current iteration.
+   */
   void stop() {
     stopping.countDown();
     if (!started) {
@@ -138,11 +147,13 @@ public final class IntakeMover implements Runnable {
     }
   }
 
-  /** Waits for the end of a run that was told to stop. */
+  /**
+   * Waits for the mover to finish after {@link #stop}.
+   */
   void awaitEnd(Duration atMost) {
     try {
       if (!ended.await(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("the intake {} still waits for an answer of a store; it ends after that", name);
+        LOG.warn("intake {} is still waiting for a response from a store and will stop when it arrives", name);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -178,11 +189,13 @@ public final class IntakeMover implements Runnable {
     try {
       table.close();
     } catch (RuntimeException e) {
-      LOG.warn("the intake {} does not close: {}", name, e.toString());
+      LOG.warn("failed to close intake {}: {}", name, e.toString());
     }
   }
 
-  /** False if something is wrong that time may cure. */
+  /**
+   * Runs one iteration. Returns false after a failure, so that the caller backs off and retries.
+   */
   private boolean round() {
     try {
       if (source.isEmpty()) {
@@ -197,7 +210,7 @@ public final class IntakeMover implements Runnable {
       trouble(e);
       return false;
     } catch (RuntimeException e) {
-      LOG.error("the intake {} met a defect; it goes on", name, e);
+      LOG.error("unexpected error in intake {}; the intake continues", name, e);
       trouble(e);
       return false;
     }
@@ -218,10 +231,12 @@ public final class IntakeMover implements Runnable {
     if (!planned.isEmpty()) {
       write(planned);
     }
-    // A commit for every row or two would cost more than the rows: some gather, unless many wait.
+    // A commit for every one or two rows would cost more than the rows themselves, so let rows
+    // accumulate unless there is a backlog.
     Duration gather = rows.size() < SEVERAL_ROWS ? LOOK : SHARED_LOOK;
     long leftNs = rows.size() < MANY_ROWS ? gather.toNanos() - (world.time().nanos() - nowNs) : 0;
-    // Called even if there is nothing to wait for: it ends the sleep in which applications call.
+    // Called even with a zero timeout, because the call also ends the idle mode in which
+    // applications send notifications.
     table.await(Duration.ofNanos(Math.max(0, leftNs)), false);
   }
 
@@ -249,7 +264,7 @@ public final class IntakeMover implements Runnable {
         } else if (planned.isEmpty()) {
           throw e;
         } else {
-          // What is planned can go; the rest is looked at again.
+          // Write the rows planned so far; the remaining rows are read again by the next poll.
           return planned;
         }
       }
@@ -266,7 +281,8 @@ public final class IntakeMover implements Runnable {
         throw e;
       }
       if (planned.size() > 1) {
-        // One of them is at fault: the others need not wait for it.
+        // One of the rows caused the failure. Write the rows individually, so that it does not
+        // block the others.
         planned.stream().filter(one -> mayGo(one.row())).forEach(one -> write(List.of(one)));
       } else if (e.getCause() instanceof StorageException.TooLarge) {
         reject(planned.getFirst().row(), e.describe());
@@ -290,7 +306,7 @@ public final class IntakeMover implements Runnable {
       var receipt = awaited(world.gate().during(() -> table.move(batch.build(), rows)));
       if (!receipt.applied()) {
         throw new BrokerException(
-            ErrorCode.NOT_SERVING, "the store did not take the batch", "It is tried again.");
+            ErrorCode.NOT_SERVING, "the store did not apply the batch", "The write will be retried.");
       }
     } finally {
       world.gate().leave(weight);
@@ -305,7 +321,7 @@ public final class IntakeMover implements Runnable {
     } catch (CompletionException e) {
       if (e.getCause() instanceof IllegalArgumentException refused) {
         throw new BrokerException(
-            ErrorCode.MESSAGE_ILLEGAL, "" + refused.getMessage(), "It is tried again.", refused);
+            ErrorCode.MESSAGE_ILLEGAL, "" + refused.getMessage(), "The write will be retried.", refused);
       }
       throw Failures.of(e);
     }
@@ -320,7 +336,7 @@ public final class IntakeMover implements Runnable {
     table.reject(row, reason);
     tally.rejected.increment();
     LOG.warn(
-        "intake {}: row {} for topic {} can never be sent and was put aside (escrow_intake_rejected): {}",
+        "intake {}: row {} for topic {} can never be sent and was set aside" + " (escrow_intake_rejected): {}",
         name,
         row.id(),
         row.topic(),
@@ -355,7 +371,7 @@ public final class IntakeMover implements Runnable {
     String what = String.valueOf(e.getMessage());
     if (tally.trouble.isEmpty()) {
       String remedy = e instanceof StorageException known ? known.remedy() : "";
-      LOG.warn("intake {}: nothing is moved now, but left where it is: {}. {}", name, what, remedy);
+      LOG.warn("intake {}: moving is paused and rows remain in the table: {}. {}", name, what, remedy);
     }
     tally.trouble = what;
     if (e instanceof StorageException) {
@@ -365,7 +381,7 @@ public final class IntakeMover implements Runnable {
 
   private void well() {
     if (!tally.trouble.isEmpty()) {
-      LOG.info("intake {}: rows are moved again", name);
+      LOG.info("intake {}: moving has resumed", name);
       tally.trouble = "";
     }
   }

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * To which topics messages may go that applications leave in one intake. Who may leave them is up
- * to the rights in the database, which know nothing of topics.
- *
- * @param setting that says so, for people
- * @param patterns names of topics; a {@code *} at the end stands for any ending
+ * The topics to which the rows of one intake may be sent. Database privileges control which users may insert rows, but cannot restrict topics.
+ * @param setting the name of the setting that defines the list, for error messages
+ * @param patterns topic names; a trailing {@code *} matches any suffix
  */
 public record IntakeTopics(String setting, List<String> patterns) {
 
   private static final String ANY = "*";
 
-  /** Every topic that clients may send to. */
+  /**
+   * Allows every topic that clients may send to.
+   */
   public static final IntakeTopics ALL = new IntakeTopics("", List.of(ANY));
 
   public IntakeTopics {
@@ -25,17 +25,15 @@ public record IntakeTopics(String setting, List<String> patterns) {
   }
 
   /**
-   * Reads the value of a setting: patterns with commas between them.
-   *
-   * @throws IllegalArgumentException if one fits no topic
+   * Parses the value of a setting: a comma-separated list of patterns.
+   * @throws IllegalArgumentException if a pattern cannot match any topic name
    */
   public static IntakeTopics of(String setting, String text) {
     List<String> patterns = Stream.of(text.split(",", -1)).map(String::strip).toList();
     for (String pattern : patterns) {
       if (pattern.isEmpty() || !TopicNames.legalCharacters(beginning(pattern))) {
         throw new IllegalArgumentException(
-            ("%s has '%s', which fits no topic: write names with commas between them; a *"
-                    + " at the end of a name stands for any ending")
+            ("%s has '%s', which is not a valid topic pattern: use comma-separated topic" + " names; a trailing * matches any suffix")
                 .formatted(setting, pattern));
       }
     }
@@ -43,8 +41,7 @@ public record IntakeTopics(String setting, List<String> patterns) {
   }
 
   /**
-   * Refuses a topic that is not among them.
-   *
+   * Rejects a topic that matches none of the patterns.
    * @throws BrokerException with {@link ErrorCode#NO_PERMISSION}
    */
   public void check(String topic) {
@@ -52,7 +49,7 @@ public record IntakeTopics(String setting, List<String> patterns) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "this intake may not send to the topic " + topic,
-          "Name a topic that " + setting + " allows, or add this one there.");
+          "Use a topic that " + setting + " allows, or add this topic to that setting.");
     }
   }
 

@@ -8,10 +8,14 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToLongFunction;
 
-/** The intake tables that a broker empties. Thread-safe. */
+/**
+ * Manages the movers of a broker's intake tables. Thread-safe.
+ */
 public final class Intakes implements AutoCloseable {
 
-  /** For all movers together to end. */
+  /**
+   * The total time to wait for all movers to stop.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private final IntakeMover.World world;
@@ -21,7 +25,9 @@ public final class Intakes implements AutoCloseable {
     this.world = world;
   }
 
-  /** Takes a table over, checking it; {@link #start} begins to move its rows. */
+  /**
+   * Registers and checks a table. {@link #start} starts moving its rows.
+   */
   public void add(String name, StoreIntake table, IntakeTopics topics) {
     IntakeMover mover = new IntakeMover(name, table, topics, world);
     movers.add(mover);
@@ -55,7 +61,9 @@ public final class Intakes implements AutoCloseable {
     return movers.stream().map(IntakeMover::tally).mapToLong(figure).sum();
   }
 
-  /** Ends every mover; a batch that is under way is finished, if its store answers. */
+  /**
+   * Stops every mover. An in-flight batch is completed if its store responds.
+   */
   @Override
   public void close() {
     movers.forEach(IntakeMover::stop);

@@ -23,15 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Moves rows between two databases exactly once. The batch that makes the messages also writes the
- * ids of the rows; only then the rows are removed. After a crash or a doubt in between, the ids say
- * which rows are messages already: these are removed before anything else is read.
- *
- * <p>The row with the ids is required to be the one that was read last, so a batch whose outcome
- * was unknown cannot happen after its rows were looked at again.
- *
- * <p>Store table {@code intake}: key {@code moved/<source in hexadecimal>}, value the last batch:
- * when its newest row was enqueued, then the ids, int64 each. Key {@code store}: a name drawn once.
+ * Moves rows from an external database into the store exactly once. The batch that stores the messages also stores the ids of their rows, and the rows are deleted only afterwards. After a crash or an unknown outcome between these steps, the stored ids identify the rows that are already messages; those rows are deleted before any others are read. <p>Each batch requires the row with the ids to have the version that was last read, so a batch with an unknown outcome cannot take effect after its rows have been read again. <p>Store table {@code intake}: the key {@code moved/<source in hexadecimal>} holds the last batch, as the enqueue time of its newest row followed by the row ids, all int64. The key {@code store} holds a random name that is generated once.
  */
 public final class RelayedIntake implements StoreIntake {
 
@@ -52,7 +44,9 @@ public final class RelayedIntake implements StoreIntake {
     this.time = time;
   }
 
-  /** The name by which databases know the store; drawn and kept when it is first asked for. */
+  /**
+   * Returns the name that identifies the store in external databases. The name is generated and stored on first use.
+   */
   public static String nameOf(Storage storage, Randomness random) {
     Optional<TableRow> known = storage.tables().get(TABLE, STORE);
     if (known.isPresent()) {
@@ -91,7 +85,9 @@ public final class RelayedIntake implements StoreIntake {
     return storage.write(new WriteBatch(all, batch.durability()));
   }
 
-  /** Removes the rows of the last batch that the store has, unless that is done. */
+  /**
+   * Deletes the source rows of the last stored batch, unless they have already been deleted.
+   */
   private void removeMoved() {
     if (certain) {
       return;
@@ -124,7 +120,9 @@ public final class RelayedIntake implements StoreIntake {
     foreign.reject(row, reason);
   }
 
-  /** Removes the last batch's rows within the pause, so that the next look need not wait for it. */
+  /**
+   * Deletes the last batch's rows during the wait, so that the deletion does not delay the next poll.
+   */
   @Override
   public void await(Duration atMost, boolean idle) {
     long beganNs = time.nanos();

@@ -1,4 +1,6 @@
-/** Moves what applications leave in tables of their databases into queues. */
+/**
+ * Moves the rows that applications insert into intake tables in their databases into queues.
+ */
 @NullMarked
 package io.escrowmq.broker.intake;
 

@@ -29,8 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Sends dead letters again. The message and the row that remembers it are one batch, on condition
- * that nobody else sent the letter meanwhile: two clicks are one message.
+ * Resends dead letters. The new message and the row that records the resend are written in one batch, on the precondition that the dead letter was not resent concurrently. A duplicate request therefore produces only one message.
  */
 record DeadLetters(
     ReadSide side, Groups.Registry registry, Inlet inlet, StoredAuditLog audit, SentAgain sentAgain)
@@ -56,8 +55,7 @@ record DeadLetters(
   }
 
   /**
-   * Members say themselves that they read the retry topic. Where none is online, a group that read
-   * it has an offset there.
+   * Online members declare in their subscriptions whether they read the retry topic. If no member is online, a committed offset in the retry topic shows that the group reads it.
    */
   @Override
   public Target target(String consumerGroup) {
@@ -80,7 +78,7 @@ record DeadLetters(
     if (order.letters().size() > MOST_LETTERS) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          order.letters().size() + " letters in one request",
+          order.letters().size() + " dead letters in one request exceed the limit",
           "Send at most " + MOST_LETTERS + " at once.");
     }
     Target target = target(order.consumerGroup());
@@ -107,11 +105,13 @@ record DeadLetters(
       throw new BrokerException(
           ErrorCode.GROUP_NOT_FOUND,
           "consumer group " + consumerGroup + " does not exist",
-          "Check its name; a group that was deleted has no dead letters any more.");
+          "Check the group's name. A deleted group no longer has dead letters.");
     }
   }
 
-  /** One request. Not thread-safe. */
+  /**
+   * Executes one resend request. Not thread-safe.
+   */
   private final class Work {
 
     private final Order order;
@@ -174,17 +174,17 @@ record DeadLetters(
     }
 
     private Step<Batch> retry(Batch batch) {
-      // Somebody sent one of these in this moment: look again which are left.
+      // One of these dead letters was resent concurrently. Check the batch's entries again.
       batch.taken.reversed().forEach(left::addFirst);
       return new Step.Again<>(
           MOST_COLLISIONS,
           () -> {
             throw new BrokerException(
                 ErrorCode.ILLEGAL_OPERATION,
-                "others send the same letters of group "
+                "the same dead letters of group "
                     + order.consumerGroup()
-                    + " at this moment",
-                "Look which are left, and try again.");
+                    + " are being resent concurrently",
+                "Check which dead letters remain, and try again.");
           });
     }
 

@@ -22,8 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Messages that wait for their time, in the order in which it comes. Looking for those of one topic
- * among others ends after a moment, and goes on with the next page. Blocks.
+ * Lists delayed messages in order of delivery time. A scan for the messages of one topic is time-limited and continues on the next page. Blocks.
  */
 record DelayedList(Escrow escrow, TimeSource time) {
 
@@ -100,8 +99,8 @@ record DelayedList(Escrow escrow, TimeSource time) {
     } catch (IllegalArgumentException _) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "the cursor is not one that a page gave",
-          "Begin without a cursor.");
+          "the cursor is invalid",
+          "Start again without a cursor.");
     }
   }
 }

@@ -13,7 +13,9 @@ import io.escrowmq.spi.storage.Message;
 import java.util.List;
 import java.util.Optional;
 
-/** What operators ask about single messages. */
+/**
+ * Serves operators' requests about individual messages: traces, delayed messages and dead letters.
+ */
 public final class LetterDesk implements MessageDesk {
 
   private final MessageCourses courses;

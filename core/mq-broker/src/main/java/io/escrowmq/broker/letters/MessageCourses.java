@@ -33,15 +33,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Follows a message through the consumer groups of its topic: by its unique key to the copies for
- * further attempts and to dead letters, by address to the attempt that is yet to come. Blocks.
+ * Traces a message through the consumer groups of its topic. Finds retry copies and dead letters by the message's unique key, and the pending retry by its hold id. Blocks.
  */
 record MessageCourses(
     ReadSide side, GroupDirectory directory, ConsumerGroups members, DeadLetterDesk letters) {
 
   /**
-   * Within a millisecond a message dies after its last attempt, and is sent again after its death:
-   * it has no failed attempts then.
+   * Breaks ties within one millisecond: a dead letter sorts after the last retry, and a resent message, which has no failed attempts, sorts after the dead letter.
    */
   private static final Comparator<Message> OLDEST_FIRST =
       Comparator.comparingLong(Message::storeTimeMs)
@@ -51,7 +49,7 @@ record MessageCourses(
           .thenComparingLong(Message::queueOffset);
 
   /**
-   * The courses in name order, without groups whose members keep to themselves how far they are.
+   * Returns one trace per group, in name order. Omits broadcasting groups, whose members keep their offsets locally.
    */
   List<Course> of(Message message) {
     String topic = message.topic();
@@ -67,7 +65,9 @@ record MessageCourses(
         .toList();
   }
 
-  /** The copies of a message that a group failed at. */
+  /**
+   * The copies of a message that a group failed to consume.
+   */
   private record Copies(
       List<Message> retries, List<Message> letters, Optional<HeldMessage> toCome) {
 
@@ -142,11 +142,13 @@ record MessageCourses(
     try {
       return side.filters().of(subscription).matches(message);
     } catch (BrokerException _) {
-      return true; // pulls with this expression are refused: nobody decided about the message
+      return true; // pulls with this expression are rejected, so the message has not been filtered out
     }
   }
 
-  /** Visible copies of the message in a topic of the group, oldest first. */
+  /**
+   * Returns the visible copies of the message in one of the group's topics, oldest first.
+   */
   private List<Message> copies(String topic, Message message) {
     Optional<String> key = message.uniqueKey();
     if (key.isEmpty()) {
@@ -163,7 +165,9 @@ record MessageCourses(
     return MessageOrigin.of(copy).orElse(topic).equals(topic);
   }
 
-  /** The next attempt, while it waits for its time. */
+  /**
+   * Returns the next retry if it is still held until its delivery time.
+   */
   private Optional<HeldMessage> toCome(String group, Message last) {
     String retry = TopicNames.retryOf(group);
     Escrow escrow = side.storage().escrow();

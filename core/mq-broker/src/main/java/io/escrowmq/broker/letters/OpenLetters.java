@@ -15,10 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the dead letters that wait for somebody. Blocks. Thread-safe. */
+/**
+ * Finds the dead letters that have not been resent or otherwise resolved. Blocks. Thread-safe.
+ */
 record OpenLetters(Storage storage, OffsetTable offsets) {
 
-  /** Letters that are read to see whether others dealt with them, by tools that leave no mark. */
+  /**
+   * The maximum number of dead letters that are read to check whether they were resolved by a tool that records no resend.
+   */
   private static final int MOST_READ = 20;
 
   private static final int MOST_COPIES = 64;
@@ -48,7 +52,9 @@ record OpenLetters(Storage storage, OffsetTable offsets) {
     }
   }
 
-  /** Whether the message came to its topic once more after it had died, and was consumed. */
+  /**
+   * Whether the message was sent to its original topic again after it became a dead letter, and was then consumed.
+   */
   private boolean isSettled(QueueId letters, long offset) {
     Optional<Message> letter = read(storage.log(), letters, offset);
     Optional<String> topic =
@@ -67,7 +73,9 @@ record OpenLetters(Storage storage, OffsetTable offsets) {
                 && offsets.find(group, copy.queueId()).orElse(0) > copy.queueOffset());
   }
 
-  /** Messages of a topic with the unique key, stored at a time or later. */
+  /**
+   * Returns the topic's messages that have the unique key and were stored at or after the given time.
+   */
   static List<Message> copies(MessageIndex index, String topic, String key, long fromMs) {
     return index
         .find(

@@ -13,12 +13,16 @@ import io.escrowmq.spi.storage.Tables;
 import java.util.List;
 import java.util.Optional;
 
-/** Forgets that letters were sent again once the letters themselves are gone. Blocks. */
+/**
+ * Deletes the resend records of dead letters that no longer exist. Blocks.
+ */
 public record ResendRetention(Storage storage) {
 
   private static final int PAGE = 1_000;
 
-  /** How many of these letters were sent again; 0 for messages that are no letters. Blocks. */
+  /**
+   * Returns how many dead letters in the range were resent, or 0 if the queue is not a dead-letter queue. Blocks.
+   */
   public static long sentAgain(Tables tables, QueueId letters, QueueBounds range) {
     if (!TopicNames.isDeadLetter(letters.topic())) {
       return 0;
@@ -29,7 +33,9 @@ public record ResendRetention(Storage storage) {
         .count();
   }
 
-  /** One round: a look-up for each queue of letters, and a write where some are gone. */
+  /**
+   * Runs one pass: a lookup for each dead-letter queue, and a write for each queue with obsolete records.
+   */
   public void run() {
     Optional<Bytes> after = Optional.empty();
     while (true) {

@@ -22,10 +22,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Which dead letters were sent again: table {@code dead-letter-resends}, key {@code group@queue@}
- * and the offset as 16 hexadecimal digits; value: byte 1, int64 time in milliseconds since the
- * epoch, byte 0 for the group or 1 for the topic, then operator, a zero byte and the reason in
- * UTF-8. Groups cannot have the separator in their names. Stateless.
+ * Encodes the records of resent dead letters in the table {@code dead-letter-resends}. The key is {@code group@queue@} followed by the offset as 16 hexadecimal digits. The value is the byte 1, the time as int64 milliseconds since the epoch, a target byte (0 for the group, 1 for the topic), then the operator, a zero byte and the reason in UTF-8. Group names cannot contain the separator. Stateless.
  */
 final class ResendRows {
 
@@ -39,7 +36,9 @@ final class ResendRows {
   private static final int OFFSET_DIGITS = 16;
   private static final int HEADER_BYTES = 1 + Long.BYTES + 1;
 
-  /** Letters so close together are read in one go: others in between cost less than a look-up. */
+  /**
+   * Offsets that are on average closer together than this are read with one scan, because reading the rows in between costs less than separate lookups.
+   */
   private static final int CLOSE = 8;
 
   private static final int PAGE = 1_000;
@@ -79,7 +78,7 @@ final class ResendRows {
     byte format = value.get();
     if (format != FORMAT) {
       throw new IllegalStateException(
-          "a row of the table " + TABLE + " has format " + format + ", this server knows 1");
+          "a row of the table " + TABLE + " has format " + format + ", but this server supports only format 1");
     }
     long atMs = value.getLong();
     Target target = value.get() == TO_GROUP ? Target.GROUP : Target.TOPIC;
@@ -88,7 +87,9 @@ final class ResendRows {
     return new Resend(atMs, target, text.substring(0, end), text.substring(end + 1));
   }
 
-  /** The rows of these letters, by offset. Reads the store. */
+  /**
+   * Returns the resend rows of the given dead letters, by offset. Reads the store.
+   */
   static Map<Long, TableRow> find(Tables tables, QueueId letters, List<Long> offsets) {
     if (offsets.isEmpty()) {
       return Map.of();
@@ -106,7 +107,9 @@ final class ResendRows {
     return found;
   }
 
-  /** Tells of the rows from a letter's offset up to another one, in order. Reads the store. */
+  /**
+   * Passes the rows with offsets from {@code from} (inclusive) to {@code end} (exclusive) to the listener, in order. Reads the store.
+   */
   static void forEach(
       Tables tables, QueueId letters, long from, long end, BiConsumer<Long, TableRow> listener) {
     Optional<Bytes> after = from == 0 ? Optional.empty() : Optional.of(key(letters, from - 1));

@@ -17,12 +17,16 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes a message out of a dead letter as if it had never failed. Reads the store. */
+/**
+ * Builds the message for resending a dead letter, with its failure history removed. Reads the store.
+ */
 record SentAgain(MessageLog log, Topics topics, Encoder encoder) {
 
   private static final int POSITION_DIGITS = 16;
 
-  /** What belongs to the death of a message, and to attempts before it. */
+  /**
+   * The properties that describe the dead-lettering and the preceding attempts.
+   */
   private static final List<String> OF_DEATH =
       List.of(
           MessageProperties.DEAD_LETTER_ORIGIN_TOPIC,
@@ -31,7 +35,9 @@ record SentAgain(MessageLog log, Topics topics, Encoder encoder) {
           AttemptHistory.PROPERTY,
           DeathReason.PROPERTY);
 
-  /** The message that goes to the target, with no failed attempts. */
+  /**
+   * Returns the message to send to the target, with its attempt count reset to zero.
+   */
   Message of(Message letter, Target target) {
     String text = letter.propertiesText();
     for (String name : OF_DEATH) {
@@ -46,7 +52,8 @@ record SentAgain(MessageLog log, Topics topics, Encoder encoder) {
       text = MessageProperties.remove(text, MessageProperties.RETRY_TOPIC);
       text = MessageProperties.remove(text, MessageProperties.ORIGIN_MESSAGE_ID);
     } else if (wasElsewhereBefore(letter)) {
-      // The group read it among another group's letters: it still belongs to the first topic.
+      // The group consumed the message from another group's dead-letter topic, so keep its original
+      // topic.
       String first = MessageOrigin.of(letter).orElseThrow();
       text = MessageProperties.set(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC, first);
     }
@@ -68,23 +75,25 @@ record SentAgain(MessageLog log, Topics topics, Encoder encoder) {
     return new QueueId(retry.name(), spread(letter, retry));
   }
 
-  /** The queue it was in: messages that belong together stay together. */
+  /**
+   * Selects the message's original queue if possible, so that related messages stay together.
+   */
   private QueueId topicQueue(Message letter) {
     String name =
         MessageOrigin.of(letter)
             .orElseThrow(() ->
                 new BrokerException(
                     ErrorCode.ILLEGAL_OPERATION,
-                    "letter %s of %s does not say which topic it is from"
+                    "dead letter %s of %s does not record its original topic"
                         .formatted(letter.queueOffset(), letter.queueId()),
-                    "Send its content to the right topic as a new message."));
+                    "Send its content to the correct topic as a new message."));
     TopicConfig topic = topics.require(name);
     Topics.requireWritable(topic);
-    if (topics.isSystemName(name)) { // a letter says itself where it is from
+    if (topics.isSystemName(name)) { // the original topic comes from the dead letter's own properties
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
-          "the topic " + name + " belongs to the system, and takes no dead letters",
-          "Send its content as a new message, which is checked.");
+          "the topic " + name + " belongs to the system and does not accept resent dead letters",
+          "Send the content as a new message, so that it is validated.");
     }
     int queue =
         letter
@@ -107,7 +116,7 @@ record SentAgain(MessageLog log, Topics topics, Encoder encoder) {
       long position = Long.parseLong(digits, 16);
       return position < 0 ? Optional.empty() : log.at(position);
     } catch (NumberFormatException _) {
-      return Optional.empty(); // an id of somebody else's making
+      return Optional.empty(); // not an offset id of this server
     }
   }
 

@@ -1,6 +1,5 @@
 /**
- * Single messages for operators: their way through groups, those that wait for their time, and dead
- * letters that are sent again. Start at {@link io.escrowmq.broker.letters.LetterDesk}.
+ * Operations on individual messages for operators: tracing a message through consumer groups, listing delayed messages, and resending dead letters. Start at {@link io.escrowmq.broker.letters.LetterDesk}.
  */
 @NullMarked
 package io.escrowmq.broker.letters;

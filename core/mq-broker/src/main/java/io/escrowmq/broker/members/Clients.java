@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which clients were heard of, on which connection, and when last. Thread-safe. */
+/**
+ * Tracks the known clients, their connections and the time of their last heartbeat. Thread-safe.
+ */
 public final class Clients {
 
   private final Map<Membership, Long> lastSeenNanos = new HashMap<>();
@@ -27,8 +29,7 @@ public final class Clients {
   }
 
   /**
-   * Notes that a client was heard of. While one is connected, its id belongs to its user: answers
-   * to its questions go to whoever has the id.
+   * Records a heartbeat from a client. While a client is connected, its id is reserved for its user, because replies to its request messages are routed by client id.
    */
   public synchronized void seen(Membership client) {
     ClientConnection known = byId.get(client.clientId());
@@ -39,7 +40,7 @@ public final class Clients {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "the client id " + client.clientId() + " belongs to a client of another user",
-          "Give this client an id of its own (setInstanceName), or stop the other one.");
+          "Give this client a unique id (setInstanceName), or stop the other client.");
     }
     lastSeenNanos.put(client, time.nanos());
     byId.put(client.clientId(), client.connection());
@@ -54,12 +55,16 @@ public final class Clients {
     byId.values().removeIf(it -> it.equals(connection));
   }
 
-  /** The newest connection of a client. */
+  /**
+   * Returns the client's most recent connection.
+   */
   public synchronized Optional<ClientConnection> find(String clientId) {
     return Optional.ofNullable(byId.get(clientId));
   }
 
-  /** Connections on which no client was heard for too long. */
+  /**
+   * Returns the connections on which every client has exceeded the heartbeat timeout.
+   */
   public synchronized List<ClientConnection> silent() {
     long now = time.nanos();
     Map<ClientConnection, Boolean> alive = new HashMap<>();

@@ -21,15 +21,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who consumes in which group, and what they want. In memory: a restart learns it again from the
- * next heartbeats. Thread-safe; never blocks.
+ * Tracks the members of consumer groups and their subscriptions. The state is in memory only and is rebuilt from heartbeats after a restart. Thread-safe; never blocks.
  */
 public final class ConsumerGroups {
 
-  /** Who joined less than this ago may still wait for the answer to its heartbeat. */
+  /**
+   * A member that joined more recently than this may still be waiting for its heartbeat response.
+   */
   private static final long SETTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A member's word about one group, and when it joined. */
+  /**
+   * A member's registration in one group, and the time at which the member joined.
+   */
   private record Member(
       Heartbeat.Consumer consumer, Map<String, Subscription> byTopic, long sinceNanos) {
     static Member of(Heartbeat.Consumer consumer, long sinceNanos) {
@@ -67,12 +70,16 @@ public final class ConsumerGroups {
     this.news = new MemberNews(background, new Audience());
   }
 
-  /** What moves queues between members. */
+  /**
+   * Returns the component that coordinates the handover of queues between members.
+   */
   public QueueHandovers handover() {
     return handover;
   }
 
-  /** What the heartbeat wants that this member did not want before. */
+  /**
+   * Returns the heartbeat's subscriptions to topics that this member did not subscribe to before.
+   */
   public List<Subscription> added(Membership member, Heartbeat.Consumer consumer) {
     Member before;
     synchronized (groups) {
@@ -82,9 +89,8 @@ public final class ConsumerGroups {
   }
 
   /**
-   * Registers or renews a member; the group is told soon if something changed.
-   *
-   * @return true if a known member wants something else now
+   * Registers or renews a member, and schedules a notification of the group if anything changed.
+   * @return true if an existing member changed its subscriptions
    */
   public boolean join(Membership member, Heartbeat.Consumer consumer) {
     long nowNanos = time.nanos();
@@ -144,7 +150,9 @@ public final class ConsumerGroups {
     left.forEach(one -> leave(one.getValue(), one.getKey()));
   }
 
-  /** Client ids of the group, sorted, each once. */
+  /**
+   * Returns the group's distinct client ids, sorted.
+   */
   public List<String> members(String group) {
     TreeSet<String> ids = new TreeSet<>();
     synchronized (groups) {
@@ -153,14 +161,18 @@ public final class ConsumerGroups {
     return List.copyOf(ids);
   }
 
-  /** Client ids of the group that several live clients use, in name order. */
+  /**
+   * Returns the group's client ids that are used by more than one live client, sorted.
+   */
   public List<String> sharedIds(String group) {
     synchronized (groups) {
       return sharedIds.of(group);
     }
   }
 
-  /** Number of these in all groups. */
+  /**
+   * Returns the number of shared client ids in all groups.
+   */
   public long sharedIdCount() {
     synchronized (groups) {
       return sharedIds.count();
@@ -174,8 +186,7 @@ public final class ConsumerGroups {
   }
 
   /**
-   * What the group wants of the topic: by the word of the member on this connection, or if there is
-   * none by the newest word of the others.
+   * Returns the group's subscription to the topic: that of the member on this connection or, if there is none, the newest among the other members.
    */
   public Optional<Subscription> subscription(
       ClientConnection connection, String group, String topic) {
@@ -195,7 +206,9 @@ public final class ConsumerGroups {
     }
   }
 
-  /** True if the member on this connection wants every message of the group for itself. */
+  /**
+   * Whether the group's member on this connection consumes in broadcasting mode.
+   */
   public boolean broadcasts(ClientConnection connection, String group) {
     synchronized (groups) {
       return groups.getOrDefault(group, Map.of()).entrySet().stream()
@@ -276,7 +289,8 @@ public final class ConsumerGroups {
     }
 
     private void tell(String group, Membership member) {
-      // A client that does not hear this finds out by itself when it rebalances, every 20 s.
+      // A client that misses this notification detects the change in its periodic rebalance, every
+      // 20 s.
       boolean _ = member.connection().push(new ServerPush.MembersChanged(group));
     }
   }

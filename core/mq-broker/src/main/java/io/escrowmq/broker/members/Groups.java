@@ -13,13 +13,17 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Clients and their groups, as they announce themselves. */
+/**
+ * Registers clients and their group memberships from heartbeats.
+ */
 public record Groups(Registry registry, Topics topics, Filters filters, StartOffsets startOffsets)
     implements GroupServices {
 
   private static final Logger LOG = LoggerFactory.getLogger(Groups.class);
 
-  /** Who is there: the four registers of clients and groups. */
+  /**
+   * The four registries of groups, clients, consumers and producers.
+   */
   public record Registry(
       GroupTable table, Clients clients, ConsumerGroups consumers, ProducerGroups producers) {}
 
@@ -33,7 +37,8 @@ public record Groups(Registry registry, Topics topics, Filters filters, StartOff
       changed |= join(member, consumer);
     }
     if (!connection.isOpen()) {
-      // It closed while we registered it, and its farewell may have come too early to be heard.
+      // The connection closed during registration, and its close event may have been handled before
+      // the member was added.
       connectionClosed(connection);
     }
     return changed;
@@ -73,10 +78,12 @@ public record Groups(Registry registry, Topics topics, Filters filters, StartOff
     MessageFilter _ = filters.of(subscription);
   }
 
-  /** Lets clients go that were silent for too long. */
+  /**
+   * Removes the clients whose heartbeats have timed out.
+   */
   public void expire() {
     for (ClientConnection silent : registry.clients().silent()) {
-      LOG.info("client on {} was silent for too long and leaves its groups", silent.id());
+      LOG.info("client on {} exceeded the heartbeat timeout and is removed from its groups", silent.id());
       connectionClosed(silent);
     }
   }
@@ -85,11 +92,13 @@ public record Groups(Registry registry, Topics topics, Filters filters, StartOff
     try {
       registry.table().ensure(consumer.group(), topics);
     } catch (BrokerException e) {
-      // The other groups of this client must not suffer; its pulls will be told the reason.
-      LOG.warn("client {} is not in its group: {}", member.clientId(), e.describe());
+      // The client's other groups must not be affected. Pulls for this group will fail with the
+      // reason.
+      LOG.warn("client {} could not join its group: {}", member.clientId(), e.describe());
       return false;
     }
-    // First: once the member is known it may ask for its offsets.
+    // Store the start offsets first, because the member may query its offsets as soon as it is
+    // registered.
     List<Subscription> added = registry.consumers().added(member, consumer);
     added.forEach(it -> fixStart(consumer, it));
     boolean changed = registry.consumers().join(member, consumer);
@@ -99,7 +108,9 @@ public record Groups(Registry registry, Topics topics, Filters filters, StartOff
     return changed;
   }
 
-  /** Says so if a filter is wrong: the client stays in its group, but its pulls will be refused. */
+  /**
+   * Logs an invalid filter. The client stays in its group, but its pulls will be rejected.
+   */
   private void report(Membership member, Heartbeat.Consumer consumer, Subscription subscription) {
     try {
       checkSubscription(consumer.group(), subscription);
@@ -116,9 +127,9 @@ public record Groups(Registry registry, Topics topics, Filters filters, StartOff
     try {
       startOffsets.subscribed(consumer, subscription);
     } catch (RuntimeException e) {
-      // Consuming goes on while the store takes no writes; the offset is kept in memory.
+      // Consumption continues while the store rejects writes; the offset is kept in memory.
       LOG.warn(
-          "the start of group {} on topic {} could not be stored: {}",
+          "the start offsets of group {} for topic {} could not be stored: {}",
           consumer.group(),
           subscription.topic(),
           e.getMessage());

@@ -8,35 +8,40 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells groups that their members changed. Of the first change after a quiet time those hear at
- * once that have been there for a moment: until they share out queues again, the newcomer has none.
- * Of further changes everybody hears together, once nothing changed for a moment. A client that
- * hears of each newcomer, or of itself while its heartbeat is under way, shares out queues under a
- * subscription that the broker has not heard of, and stands still until its next heartbeat (seen in
- * the push client 5.5.0: {@code RebalancePushImpl.messageQueueChanged}). Thread-safe.
+ * Notifies consumer groups of membership changes. The first change after a quiet period is sent immediately to the established members, because the new member gets no queues until they rebalance. Further changes are debounced and sent to all members together. A client that is notified of every new member, or of its own join while its heartbeat is in flight, rebalances with a subscription that the broker has not received, and stalls until its next heartbeat (observed in push client 5.5.0: {@code RebalancePushImpl.messageQueueChanged}). Thread-safe.
  */
 public final class MemberNews {
 
-  /** So long nothing must change; half of what a new owner waits for the former one. */
+  /**
+   * The time without changes after which a group is notified. Half of a new queue owner's wait for the previous owner.
+   */
   public static final Duration QUIET = Duration.ofMillis(500);
 
-  /** While members come all the time, the others hear of it every so often. */
+  /**
+   * The maximum delay of a notification while members keep joining or leaving.
+   */
   public static final Duration LONGEST = Duration.ofSeconds(3);
 
   private final Background background;
   private final Audience audience;
   private final Map<String, Change> changes = new HashMap<>();
 
-  /** The members of groups. Neither method may block. */
+  /**
+   * Sends notifications to the members of a group. Neither method may block.
+   */
   interface Audience {
 
-    /** Tells those that have been there for a moment, and says who they are. */
+    /**
+     * Notifies the established members other than the changed member, and returns them.
+     */
     Set<Membership> tellSettled(String group, Membership changed);
 
     void tell(String group, Set<Membership> butNot);
   }
 
-  /** What changed in a group that is not quiet yet. */
+  /**
+   * The notification state of a group whose quiet period has not yet elapsed.
+   */
   private static final class Change {
     private long firstNanos;
     private long lastNanos;
@@ -77,9 +82,8 @@ public final class MemberNews {
   }
 
   /**
-   * A member came, left, or wants something else.
-   *
-   * @param alone whether nobody else is in the group: then the next change is the first one
+   * Called when a member joins, leaves or changes its subscriptions.
+   * @param alone whether the group has no other member, in which case the next change is treated as a first change
    */
   void changed(String group, Membership member, boolean alone) {
     long now = background.time().nanos();

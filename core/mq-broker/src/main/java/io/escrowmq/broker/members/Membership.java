@@ -2,5 +2,7 @@ package io.escrowmq.broker.members;
 
 import io.escrowmq.spi.protocol.ClientConnection;
 
-/** One client on one connection. Equal if both are. */
+/**
+ * Identifies one client on one connection.
+ */
 record Membership(ClientConnection connection, String clientId) {}

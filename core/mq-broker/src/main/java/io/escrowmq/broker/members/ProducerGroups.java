@@ -25,8 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Who produces in which group, and the way of check-back questions to them. In memory: a restart
- * learns it again from the next heartbeats. Thread-safe; never blocks.
+ * Tracks the members of producer groups and sends check-backs to them. The state is in memory only and is rebuilt from heartbeats after a restart. Thread-safe; never blocks.
  */
 public final class ProducerGroups implements CheckChannel {
 
@@ -38,8 +37,8 @@ public final class ProducerGroups implements CheckChannel {
   private volatile Consumer<String> arrivals = _ -> {};
 
   /**
-   * @param questionsPerConnection most questions per second to one client on one connection
-   * @param authority knows who may be shown what is asked about
+   * @param questionsPerConnection the maximum number of check-backs per second to one client on one connection
+   * @param authority determines which producers may see the message in a check-back
    */
   public ProducerGroups(TimeSource time, Ids ids, int questionsPerConnection, Authority authority) {
     this.authority = authority;
@@ -48,7 +47,9 @@ public final class ProducerGroups implements CheckChannel {
     this.ids = ids;
   }
 
-  /** From now on the listener hears the group of every producer that comes. */
+  /**
+   * Sets the listener that receives the group name whenever a producer joins.
+   */
   public void onArrival(Consumer<String> listener) {
     arrivals = listener;
   }
@@ -83,7 +84,9 @@ public final class ProducerGroups implements CheckChannel {
     }
   }
 
-  /** Everybody, by group in name order. */
+  /**
+   * Returns all producers, by group, with the groups in name order.
+   */
   public Map<String, List<GroupDirectory.Producer>> all() {
     Map<String, List<GroupDirectory.Producer>> all = new TreeMap<>();
     synchronized (groups) {
@@ -138,7 +141,9 @@ public final class ProducerGroups implements CheckChannel {
         authority, member.connection(), question.message().topic(), question.producerGroup());
   }
 
-  /** The sender first, then the others in turn, last the one that did not answer. */
+  /**
+   * Orders the candidates: the original sender first, then the others round-robin, and last the client that failed to respond.
+   */
   private List<Membership> inOrder(Question question) {
     List<Membership> members;
     synchronized (groups) {
@@ -161,8 +166,7 @@ public final class ProducerGroups implements CheckChannel {
   }
 
   /**
-   * The message as a half message: that is what a producer expects to be asked about (source:
-   * Apache RocketMQ 5.x, body of request 39).
+   * Returns the message in half-message form, which producers expect in a check-back (source: Apache RocketMQ 5.x, body of request 39).
    */
   private Message asHalf(Question question) {
     Message held = question.message();

@@ -5,8 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How many questions each client on each connection may get now: a token bucket with one second's
- * worth. Thread-safe.
+ * Limits the rate of check-backs to each client on each connection, with a token bucket that holds one second's worth of tokens. Thread-safe.
  */
 final class QuestionShares {
 
@@ -19,7 +18,9 @@ final class QuestionShares {
     this.perSecond = perSecond;
   }
 
-  /** True if the member may get one more; it counts as given. */
+  /**
+   * Takes a token and returns true if the member may receive another check-back.
+   */
   boolean take(Membership member, long nowMs) {
     return shares.computeIfAbsent(member, _ -> new Share(perSecond, nowMs)).take(perSecond, nowMs);
   }
@@ -42,7 +43,7 @@ final class QuestionShares {
     }
 
     synchronized boolean take(int perSecond, long nowMs) {
-      // A clock that stepped back must not take tokens away.
+      // A backward clock step must not remove tokens.
       long elapsedMs = Math.max(0, nowMs - atMs);
       tokens = Math.min(perSecond, tokens + elapsedMs * perSecond / MS_PER_SECOND);
       atMs = nowMs;

@@ -16,18 +16,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a member that gets a queue wait for the last word of the one that had it. In memory; holds
- * no more than the queues that live members pull. Thread-safe; never blocks.
- *
- * <p>A client commits every few seconds anyhow, so a commit alone says nothing. But to share out
- * queues it first asks for the list of members, then drops what it lost and commits that: the
- * commit after the list is the last one. (Seen in the push clients 4.9.8 and 5.5.0.)
+ * Makes a queue's new owner wait for the previous owner's final offset commit. The state is in memory and covers only the queues that live members pull. Thread-safe; never blocks. <p>Clients commit every few seconds anyway, so a commit alone does not indicate a handover. To rebalance, however, a client first requests the member list, then drops the queues that it lost and commits their offsets. The commit that follows the member list request is therefore the final one. (Observed in push clients 4.9.8 and 5.5.0.)
  */
 public final class QueueHandovers implements QueueHandover {
 
   /**
-   * A 5.x client that has shared out queues just now waits up to a second before it does so again;
-   * all clients give up on a question after five.
+   * The maximum wait for the previous owner, measured from the membership change. A 5.x client that has just rebalanced waits up to one second before it rebalances again, and all clients time out a request after five seconds.
    */
   public static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -35,9 +29,13 @@ public final class QueueHandovers implements QueueHandover {
 
   private record Question(String clientId, QueueId queue, CompletableFuture<Void> answer) {}
 
-  /** Everything about one consumer group that has members. */
+  /**
+   * The handover state of one consumer group that has members.
+   */
   private static final class Group {
-    /** True for those that asked for the list of members since it changed. */
+    /**
+     * By client id, whether the member has requested the member list since the list last changed.
+     */
     private final Map<String, Boolean> members = new HashMap<>();
 
     private final Map<QueueId, Owner> owners = new HashMap<>();
@@ -57,7 +55,9 @@ public final class QueueHandovers implements QueueHandover {
           && members.containsKey(owner.clientId());
     }
 
-    /** Takes out the questions that need not wait any more; the queues are theirs. */
+    /**
+     * Removes and returns the queries that no longer need to wait, and makes their clients the owners of the queues.
+     */
     private List<Question> ready() {
       List<Question> ready = new ArrayList<>();
       for (Iterator<Question> all = questions.iterator(); all.hasNext(); ) {
@@ -80,7 +80,9 @@ public final class QueueHandovers implements QueueHandover {
     this.background = background;
   }
 
-  /** A client that shares the group's queues with others has come. */
+  /**
+   * Called when a client in clustering mode joins the group.
+   */
   public void joined(String group, String clientId) {
     synchronized (groups) {
       Group known = groups.computeIfAbsent(group, _ -> new Group());
@@ -90,7 +92,9 @@ public final class QueueHandovers implements QueueHandover {
     }
   }
 
-  /** A client is in the group no more; what it had, it gave up. */
+  /**
+   * Called when a client leaves the group. Releases the client's queues.
+   */
   public void left(String group, String clientId) {
     List<Question> ready = List.of();
     synchronized (groups) {
@@ -108,10 +112,8 @@ public final class QueueHandovers implements QueueHandover {
   }
 
   /**
-   * A client pulls from the queue: it has it.
-   *
-   * @return false if it gave the queue up just now, or another member had it: the pull may have
-   *     been overtaken by the client's last word, so the offset that comes with it does not count
+   * Records a pull, which makes the client the queue's owner.
+   * @return false if the client has just released the queue or another member owned it. The client's final commit may then have overtaken the pull, so the offset that the pull carries must be ignored
    */
   public boolean pulls(String group, String clientId, QueueId queue) {
     synchronized (groups) {
@@ -178,7 +180,9 @@ public final class QueueHandovers implements QueueHandover {
     return question.answer().whenComplete((_, _) -> alarm.close());
   }
 
-  /** Lets every question through, now and from now on. */
+  /**
+   * Completes all waiting queries, and stops later queries from waiting.
+   */
   public void close() {
     List<Question> left = new ArrayList<>();
     synchronized (groups) {

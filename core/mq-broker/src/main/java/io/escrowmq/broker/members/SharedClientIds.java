@@ -9,9 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds clients of a group that have the same id, as containers have with one address and one
- * process id. A client that lost its connection and came back by another looks the same at first;
- * but then the old connection says nothing more. Not thread-safe.
+ * Detects clients of a group that share a client id, as containers with the same address and process id do. A client that reconnected on a new connection looks the same at first, but its old connection sends no further heartbeats. Not thread-safe.
  */
 final class SharedClientIds {
 
@@ -19,7 +17,9 @@ final class SharedClientIds {
 
   private record Id(String group, String clientId) {}
 
-  /** In the order in which they came. */
+  /**
+   * The members with each id, in join order.
+   */
   private final Map<Id, List<Membership>> members = new HashMap<>();
 
   private final Map<String, TreeSet<String>> shared = new HashMap<>();
@@ -42,7 +42,9 @@ final class SharedClientIds {
     }
   }
 
-  /** A member left; returns true if no other has its id. */
+  /**
+   * Removes a member. Returns true if no other member has its id.
+   */
   boolean left(String group, Membership member) {
     Id id = new Id(group, member.clientId());
     List<Membership> others = members.getOrDefault(id, new ArrayList<>());
@@ -57,7 +59,9 @@ final class SharedClientIds {
     return others.isEmpty();
   }
 
-  /** The ids that several live clients of the group have, in name order. */
+  /**
+   * Returns the ids that several live clients of the group share, sorted.
+   */
   List<String> of(String group) {
     return List.copyOf(shared.getOrDefault(group, new TreeSet<>()));
   }
@@ -69,9 +73,7 @@ final class SharedClientIds {
   private void report(String group, Membership member, Membership newest) {
     if (shared.computeIfAbsent(group, _ -> new TreeSet<>()).add(member.clientId())) {
       LOG.warn(
-          "two clients of group {} have the id {}, one at {} and one at {}: each takes itself for"
-              + " the only one and gets all messages of both. Give each its own instance name"
-              + " (setInstanceName, or -Drocketmq.client.name)",
+          "two clients of group {} have the id {}, one at {} and one at {}: the group" + " counts them as one member, so both receive the same messages. Give each its own" + " instance name (setInstanceName, or -Drocketmq.client.name)",
           group,
           member.clientId(),
           member.connection().remoteAddress(),

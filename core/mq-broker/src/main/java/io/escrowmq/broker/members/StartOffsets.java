@@ -11,14 +11,13 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 
 /**
- * Fixes where a new group begins that wants only new messages. Left to itself, a client without an
- * offset asks for the queue's end and begins there, so that messages stored between its question
- * and its first commit are skipped again after a restart. Here the end is stored once, at the first
- * heartbeat. Queues that never lost a message need none: their groups begin at 0.
+ * Stores the start offsets of a new group that consumes only new messages. Without them, a client with no offset queries the end of the queue and starts there, so a restart before its first commit skips the messages stored since that query. This class stores the end offset once, at the first heartbeat. Queues from which no message has been deleted need no start offset, because groups start there at 0.
  */
 public record StartOffsets(Storage storage, ReadChecks checks, OffsetTable offsets) {
 
-  /** A member subscribed to this topic. Blocks. */
+  /**
+   * Called when a member subscribes to a topic. Blocks.
+   */
   public void subscribed(Heartbeat.Consumer consumer, Subscription subscription) {
     TopicConfig topic = checks.topics().find(subscription.topic());
     if (topic == null

@@ -1,6 +1,5 @@
 /**
- * Which clients are there, in which groups, and how they hear of each other. In memory only: a
- * restart learns it again from heartbeats.
+ * Tracks clients and their group memberships, and notifies members of changes. The state is in memory only and is rebuilt from heartbeats after a restart.
  */
 @NullMarked
 package io.escrowmq.broker.members;

@@ -8,24 +8,28 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * When a message wants to be delivered (source: Apache RocketMQ 5.x; a delay level rules out the
- * timer properties, of those TIMER_DELAY_SEC comes first, then TIMER_DELAY_MS, then
- * TIMER_DELIVER_MS).
+ * Computes a message's delivery time from its delay properties (source: Apache RocketMQ 5.x). A delay level takes precedence over the timer properties, which apply in the order TIMER_DELAY_SEC, TIMER_DELAY_MS, TIMER_DELIVER_MS.
  */
 public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
 
-  /** Deliver at once. */
+  /**
+   * The delivery time that means immediate delivery.
+   */
   public static final long NOW = 0;
 
   private static final long MS_PER_SECOND = 1000;
 
-  /** With the levels and the longest delay that an operator chose. */
+  /**
+   * Creates an instance with the configured delay levels and maximum delay.
+   */
   public static DeliveryTimes by(BrokerSettings settings) {
     return new DeliveryTimes(
         new DelayLevels(settings.topics().delayLevels()), settings.limits().maxDelay());
   }
 
-  /** Milliseconds since the epoch, later than now; or {@link #NOW}. */
+  /**
+   * Returns the delivery time in milliseconds since the epoch if it is in the future, otherwise {@link #NOW}.
+   */
   public long of(PropertyScan scan, long nowMs) {
     long level = scan.delayLevel == null ? 0 : number("DELAY", scan.delayLevel);
     if (level > 0) {
@@ -45,9 +49,11 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
     return NOW;
   }
 
-  /** The delay that a message asked for; empty if it named a time or nothing. */
+  /**
+   * Returns the relative delay that a message requests, or empty if it requests an absolute time or no delay.
+   */
   public OptionalLong delayMs(PropertyScan scan) {
-    // Any moment does, as long as nothing that is asked for lies before it.
+    // Any base time works, as long as no requested time precedes it.
     long atMs = scan.deliverAtMs != null && !wantsInterval(scan) ? NOW : of(scan, 1);
     return atMs == NOW ? OptionalLong.empty() : OptionalLong.of(atMs - 1);
   }
@@ -57,7 +63,9 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
     return level || scan.delaySeconds != null || scan.delayMs != null;
   }
 
-  /** The time that belongs to a level, or {@link #NOW}. */
+  /**
+   * Returns the delivery time for a delay level, or {@link #NOW}.
+   */
   public long ofLevel(int level, long nowMs) {
     long delayMs = levels.delayMs(level);
     return delayMs == 0 ? NOW : nowMs + delayMs;
@@ -83,7 +91,7 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
           "the property " + name + " is not a number: '" + value + "'",
-          "Give a whole number.",
+          "Use an integer.",
           e);
     }
   }

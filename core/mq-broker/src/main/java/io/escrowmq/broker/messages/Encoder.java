@@ -11,15 +11,21 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
-/** Encodes what clients send in the canonical layout. Thread-safe. */
+/**
+ * Encodes send requests as messages in the canonical layout. Thread-safe.
+ */
 public record Encoder(Supplier<BrokerIdentity> identity) {
 
-  /** The address that becomes part of message ids. */
+  /**
+   * Returns the address that becomes part of message ids.
+   */
   public InetSocketAddress storeHost() {
     return identity.get().address();
   }
 
-  /** A message without transaction, as the request describes it. */
+  /**
+   * Encodes the request as a non-transactional message.
+   */
   public Message plain(SendRequest request, QueueId queue, String propertiesText) {
     return builder(request, queue)
         .flag(request.flag())
@@ -28,7 +34,9 @@ public record Encoder(Supplier<BrokerIdentity> identity) {
         .build();
   }
 
-  /** Everything of a request but flag, body and properties; no transaction bits. */
+  /**
+   * Returns a builder with all fields of the request except the flag, body and properties, and with the transaction bits cleared.
+   */
   public MessageBuilder builder(SendRequest request, QueueId queue) {
     return new MessageBuilder()
         .queue(queue)
@@ -39,12 +47,16 @@ public record Encoder(Supplier<BrokerIdentity> identity) {
         .reconsumeTimes(request.reconsumeTimes());
   }
 
-  /** The request with a body that stays valid after the call returned. */
+  /**
+   * Returns the request with a copy of its body, which stays valid after the call has returned.
+   */
   public static SendRequest owned(SendRequest request) {
     return request.toBuilder().contents(request.propertiesText(), copyOf(request.body())).build();
   }
 
-  /** The entry with a body that stays valid after the call returned. */
+  /**
+   * Returns the entry with a copy of its body, which stays valid after the call has returned.
+   */
   public static BatchSendRequest.Entry owned(BatchSendRequest.Entry entry) {
     return new BatchSendRequest.Entry(entry.flag(), entry.propertiesText(), copyOf(entry.body()));
   }

@@ -5,13 +5,13 @@ import io.escrowmq.spi.storage.MessageProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties that the send path has to know, picked out of the text form in one pass and
- * without a map; of a repeated name the last value counts. Fields are null where the message has no
- * such property.
+ * The properties that the send path needs, extracted from the text form in one pass and without a map. If a name is repeated, the last value wins. A field is null if the message lacks the property.
  */
 public final class PropertyScan {
 
-  /** Checkpoint of a popped message: names a delivery that is over once the message is re-sent. */
+  /**
+   * The checkpoint of a popped message. It identifies a delivery that has ended once the message is sent again.
+   */
   static final String POP_CHECKPOINT = "POP_CK";
 
   private static final int HALF = 1;
@@ -32,7 +32,9 @@ public final class PropertyScan {
   @Nullable String traceOn;
   @Nullable String popCheckpoint;
 
-  /** What is known by its being there: {@link #HALF}, {@link #SHARDED}; and {@link #SENT_ON}. */
+  /**
+   * A bit set of {@link #HALF}, {@link #SHARDED} and {@link #SENT_ON}.
+   */
   private int marks;
 
   public PropertyScan(String text) {
@@ -55,9 +57,7 @@ public final class PropertyScan {
   }
 
   /**
-   * The properties of a message that members of the group send. One that names another group as its
-   * producer, and the topic where it was held, was committed and delivered, and is sent on with all
-   * its properties: it is a half message no more.
+   * Scans the properties of a message sent by the given producer group. A message that names another producer group and also the topic in which it was held has already been committed and delivered, and is being forwarded with all its properties. Such a message is not treated as a half message.
    */
   public static PropertyScan sentBy(String producerGroup, String text) {
     PropertyScan scan = new PropertyScan(text);
@@ -73,7 +73,9 @@ public final class PropertyScan {
     return scan;
   }
 
-  /** True if the properties still have the mark of a half message, which means nothing any more. */
+  /**
+   * Whether the message is forwarded and still carries the half-message property, which no longer applies.
+   */
   boolean sentOn() {
     return (marks & SENT_ON) != 0;
   }
@@ -91,7 +93,8 @@ public final class PropertyScan {
   }
 
   private void pick(String text, int at, int nameEnd, int end) {
-    // Known names begin with one of these characters: most properties are left after one look.
+    // All known names begin with one of these characters, so most properties are skipped after one
+    // comparison.
     switch (text.charAt(at)) {
       case 'C', 'D', 'M', 'P', 'T', 'U', '_' -> {
         String name = text.substring(at, nameEnd);
@@ -99,7 +102,7 @@ public final class PropertyScan {
         set(name, value);
       }
       default -> {
-        // Not of interest here.
+        // Not needed by the send path.
       }
     }
   }
@@ -121,7 +124,7 @@ public final class PropertyScan {
       case POP_CHECKPOINT -> popCheckpoint = value;
       case PropertyNames.ORDERING_KEY -> marks |= SHARDED;
       default -> {
-        // The application's own.
+        // An application property.
       }
     }
   }

@@ -9,10 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client gives back to recall a delayed message (source: Apache RocketMQ 5.3+: URL-safe
- * Base64 of {@code v1 topic broker time+1 uniqueKey}; proxies read the broker name out of it).
- *
- * @param deliverAtMs delivery time, milliseconds since the epoch
+ * The handle that a client passes to recall a delayed message (source: Apache RocketMQ 5.3+: URL-safe Base64 of {@code v1 topic broker time+1 uniqueKey}; proxies read the broker name from it).
+ * @param deliverAtMs the delivery time, in milliseconds since the epoch
  */
 public record RecallHandle(String topic, String broker, long deliverAtMs, String uniqueKey) {
 
@@ -20,7 +18,9 @@ public record RecallHandle(String topic, String broker, long deliverAtMs, String
   private static final int PARTS = 5;
   private static final int MAX_LENGTH = 2048;
 
-  /** The text for clients; empty for a key so long that no client made it. */
+  /**
+   * Returns the handle's text form, or empty if it is too long, which no client-generated key causes.
+   */
   public Optional<String> encode() {
     String text = String.join(" ", VERSION, topic, broker, "" + (deliverAtMs + 1), uniqueKey);
     String handle = Base64.getUrlEncoder().encodeToString(text.getBytes(UTF_8));
@@ -47,7 +47,7 @@ public record RecallHandle(String topic, String broker, long deliverAtMs, String
     return new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
         "the recall handle is malformed: " + why,
-        "Pass on the handle exactly as the send result gave it.",
+        "Pass the handle exactly as it appears in the send result.",
         cause);
   }
 }

@@ -4,9 +4,7 @@ import io.escrowmq.spi.storage.MessageProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties text as it is stored: the producer's own bytes, then what the server adds
- * (UNIQ_KEY when absent, CLUSTER, MSG_REGION, TRACE_ON), without POP_CK and a TRAN_MSG that means
- * nothing any more.
+ * Builds the properties text that is stored: the producer's own bytes, followed by the properties that the server adds (UNIQ_KEY if absent, CLUSTER, MSG_REGION, TRACE_ON). POP_CK and an obsolete TRAN_MSG are removed.
  */
 public final class StoredProperties {
 
@@ -22,7 +20,7 @@ public final class StoredProperties {
   }
 
   /**
-   * @param uniqueKey what to add if the message has none
+   * @param uniqueKey the key to add if the message has none
    */
   public String of(String text, PropertyScan scan, String uniqueKey) {
     String own = text;

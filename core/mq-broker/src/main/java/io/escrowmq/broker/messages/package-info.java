@@ -1,4 +1,6 @@
-/** What a message says in its properties, and how it is encoded as it is stored. */
+/**
+ * Parses message properties, and encodes messages for storage.
+ */
 @NullMarked
 package io.escrowmq.broker.messages;
 

@@ -23,10 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumer offsets: rows of the table {@code offsets}, key {@code group@topic@queue} in UTF-8,
- * value int64 big-endian. Readers see the newest one at once. Whoever commits waits until it is
- * written, together with everything accepted meanwhile; what comes along with pulls is collected in
- * memory and written a moment later. Thread-safe.
+ * Stores consumer offsets as rows of the table {@code offsets}, with the key {@code group@topic@queue} in UTF-8 and a big-endian int64 value. Readers see the newest offset immediately. An explicit commit waits until it is written, together with all other offsets accepted so far. Offsets carried by pull requests are collected in memory and flushed shortly afterwards. Thread-safe.
  */
 public final class OffsetTable implements AutoCloseable {
 
@@ -40,7 +37,9 @@ public final class OffsetTable implements AutoCloseable {
       return Bytes.utf8(group + "@" + queue.topic() + "@" + queue.queue());
     }
 
-    /** Neither groups nor topics can have the separator in their names. */
+    /**
+     * Parses a row key. Group and topic names cannot contain the separator.
+     */
     static Key of(TableRow row) {
       String text = row.key().asUtf8();
       int first = text.indexOf('@');
@@ -63,10 +62,14 @@ public final class OffsetTable implements AutoCloseable {
   private boolean flushPlanned;
   private volatile boolean failing;
 
-  /** Who else has to know where a group is. */
+  /**
+   * The listener for offset changes.
+   */
   private volatile Moves moves = new Moves() {};
 
-  /** Held while rows are written, so that an older value never overtakes a newer one. */
+  /**
+   * Held while rows are written, so that an older value never overwrites a newer one.
+   */
   private final Object writing = new Object();
 
   public OffsetTable(
@@ -82,7 +85,9 @@ public final class OffsetTable implements AutoCloseable {
     this.flushAfterMs = flushAfterMs;
   }
 
-  /** Hears of every offset that is committed here. */
+  /**
+   * Receives every offset that is committed through this table.
+   */
   public interface Moves {
 
     /** Does not block. */
@@ -96,7 +101,9 @@ public final class OffsetTable implements AutoCloseable {
     moves = listener;
   }
 
-  /** Takes an offset; it is written within the flush time. Never blocks for I/O. */
+  /**
+   * Accepts an offset, which is written within the flush interval. Never blocks for I/O.
+   */
   public void commitSoon(String group, QueueId queue, long offset) {
     synchronized (lock) {
       accepted.put(new Key(group, queue), offset);
@@ -106,16 +113,14 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   /**
-   * Takes an offset and returns when it is written. If the store refuses, the offset counts in
-   * memory and is written later.
+   * Accepts an offset and returns when it is written. If the store rejects the write, the offset stays effective in memory and is written later.
    */
   public void commit(String group, QueueId queue, long offset) {
     commit(group, Map.of(queue, offset));
   }
 
   /**
-   * Moves a group because an operator wants it; returns when that is written, with its record. If
-   * the store refuses, nothing is moved.
+   * Resets a group's offsets for an operator, and returns when they are written together with the audit record. If the store rejects the write, no offset changes.
    */
   public void move(String group, Map<QueueId, Long> offsets) {
     if (offsets.isEmpty()) {
@@ -133,7 +138,7 @@ public final class OffsetTable implements AutoCloseable {
       changes.addFirst(audit.record("offsets.move", group, before, after));
       LargeChange.write(storage, changes);
       synchronized (lock) {
-        // What its members said until now is over.
+        // Discard the offsets that members committed before the reset.
         offsets.keySet().forEach(queue -> accepted.remove(new Key(group, queue)));
       }
     }
@@ -144,7 +149,9 @@ public final class OffsetTable implements AutoCloseable {
     return queue.topic() + "-" + queue.queue();
   }
 
-  /** The same for many queues, written together. */
+  /**
+   * Accepts the offsets of several queues and returns when they have been written together.
+   */
   public void commit(String group, Map<QueueId, Long> offsets) {
     synchronized (lock) {
       offsets.forEach((queue, offset) -> accepted.put(new Key(group, queue), offset));
@@ -160,7 +167,9 @@ public final class OffsetTable implements AutoCloseable {
     }
   }
 
-  /** The newest offset; may read the store. */
+  /**
+   * Returns the newest offset. May read the store.
+   */
   public OptionalLong find(String group, QueueId queue) {
     Key key = new Key(group, queue);
     synchronized (lock) {
@@ -179,7 +188,9 @@ public final class OffsetTable implements AutoCloseable {
         .orElse(OptionalLong.empty());
   }
 
-  /** The newest offset, which is in the store then and not in memory only; may block. */
+  /**
+   * Returns the newest offset, after flushing it to the store if necessary. May block.
+   */
   public OptionalLong settled(String group, QueueId queue) {
     Key key = new Key(group, queue);
     boolean pending;
@@ -192,12 +203,16 @@ public final class OffsetTable implements AutoCloseable {
     return find(group, queue);
   }
 
-  /** Every offset of the group; reads the store. */
+  /**
+   * Returns all offsets of the group. Reads the store.
+   */
   public Map<QueueId, Long> all(String group) {
     return read(Bytes.utf8(group + "@")).getOrDefault(group, Map.of());
   }
 
-  /** Every offset of every group, in name order of the groups; reads the store once. */
+  /**
+   * Returns the offsets of all groups, in name order of the groups. Scans the store once.
+   */
   public Map<String, Map<QueueId, Long>> all() {
     return read(Bytes.EMPTY);
   }
@@ -216,13 +231,17 @@ public final class OffsetTable implements AutoCloseable {
     return offsets;
   }
 
-  /** Forgets every offset of the group, because an operator wants it; blocks. */
+  /**
+   * Deletes all offsets of the group for an operator. Blocks.
+   */
   public void forget(String group) {
     forget(group, _ -> true);
     moves.forgotten(group);
   }
 
-  /** Forgets those in some topics, which a group that pops nothing no longer reads; blocks. */
+  /**
+   * Deletes the group's offsets in the matching topics, which the group no longer reads. Only for groups that do not use POP. Blocks.
+   */
   public void forget(String group, Predicate<String> topics) {
     synchronized (writing) {
       synchronized (lock) {
@@ -246,7 +265,9 @@ public final class OffsetTable implements AutoCloseable {
     }
   }
 
-  /** Writes everything accepted so far; blocks. */
+  /**
+   * Writes all offsets accepted so far. Blocks.
+   */
   public void flush() {
     synchronized (writing) {
       Map<Key, Long> taken;
@@ -297,15 +318,14 @@ public final class OffsetTable implements AutoCloseable {
       flush();
       if (failing) {
         failing = false;
-        LOG.info("consumer offsets are written again");
+        LOG.info("writing consumer offsets has recovered");
       }
     } catch (RuntimeException e) {
       counters.backgroundErrors.increment();
       if (!failing) {
         failing = true;
         LOG.warn(
-            "consumer offsets cannot be written: {}. They stay in memory; trying again until it"
-                + " works",
+            "consumer offsets cannot be written: {}. They stay in memory, and the write is" + " retried until it succeeds",
             e.getMessage());
       }
       synchronized (lock) {

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Consumer offsets, queue bounds and look-ups, as clients ask for them. */
+/**
+ * Serves clients' requests for consumer offsets, queue bounds and message lookups.
+ */
 public record Offsets(Storage storage, Topics topics, OffsetTable table, ReadChecks checks)
     implements OffsetServices {
 
@@ -47,7 +49,9 @@ public record Offsets(Storage storage, Topics topics, OffsetTable table, ReadChe
     });
   }
 
-  /** A topic that lost queues keeps the offsets there; for others nobody fills the store. */
+  /**
+   * Rejects a queue that the topic does not have, so that clients cannot fill the store with offsets. A queue that was removed from the topic is accepted if the group already has an offset there.
+   */
   private void requireQueue(String consumerGroup, QueueId queue) {
     TopicConfig topic = topics.require(queue.topic());
     int queues = Math.max(topic.readQueues(), topic.writeQueues());
@@ -59,7 +63,9 @@ public record Offsets(Storage storage, Topics topics, OffsetTable table, ReadChe
     }
   }
 
-  /** Refuses an offset that no group can have. */
+  /**
+   * Rejects an invalid group name, an unknown topic or a negative offset.
+   */
   public static void check(Topics topics, String consumerGroup, QueueId queue, long offset) {
     TopicNames.checkGroup(consumerGroup);
     topics.require(queue.topic());

@@ -1,4 +1,6 @@
-/** How far groups have come in their queues. */
+/**
+ * Consumer offsets: the progress of each group in its queues.
+ */
 @NullMarked
 package io.escrowmq.broker.offsets;
 

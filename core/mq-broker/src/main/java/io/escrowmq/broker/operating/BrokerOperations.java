@@ -15,17 +15,16 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The operators' side of a broker.
- *
- * @param figures gathers the statistics
- * @param speeds gathers the rates
- * @param transactionDesk what is known about them, and decisions by hand
- * @param messageDesk where single messages are
- * @param sagaDesk sagas, and wishes about them
- * @param deviceDesk sessions of devices
- * @param auditLog what operators changed
- * @param flow what topics and groups had
- * @param retention what went unread
+ * The administrative services of a broker.
+ * @param figures supplies the statistics
+ * @param speeds supplies the rates
+ * @param transactionDesk transaction queries and manual decisions
+ * @param messageDesk queries about individual messages
+ * @param sagaDesk saga queries and operator actions
+ * @param deviceDesk device sessions
+ * @param auditLog the changes made by operators
+ * @param flow the traffic of topics and groups
+ * @param retention the report on messages deleted before they were consumed
  */
 public record BrokerOperations(
     GroupDirectory groups,

@@ -37,11 +37,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Groups, for operators.
- *
- * @param escrow where messages wait for another attempt
- * @param moved hears which group an operator moved, and where to
- * @param requireOrdinary refuses a group whose offsets are not the operator's to change
+ * Administers groups for operators.
+ * @param escrow holds the messages that wait for a retry
+ * @param moved called with the group and its new offsets after an operator's reset
+ * @param requireOrdinary rejects a group whose offsets operators may not change
  */
 public record Directory(
     Groups.Registry registry,
@@ -111,7 +110,9 @@ public record Directory(
     return new StoredReadRules(registry.table(), topics);
   }
 
-  /** As the offsets are stored. */
+  /**
+   * Group progress according to the stored offsets.
+   */
   private final class StoredProgress implements GroupProgress {
 
     @Override
@@ -127,8 +128,7 @@ public record Directory(
     }
 
     /**
-     * Without the queues between the steps of a stream application. Tools would take them for
-     * topics, and ask for their routes; no topic has a colon in its name.
+     * Omits the internal queues between the steps of a stream application, because tools would treat them as topics and request their routes. Their names contain a colon, which topic names cannot.
      */
     private static Map<QueueId, Long> inTopics(Map<QueueId, Long> all) {
       Map<QueueId, Long> some = new LinkedHashMap<>(all);
@@ -188,13 +188,16 @@ public record Directory(
     public void announce(String consumerGroup, String topic, Map<QueueId, Long> target) {
       ServerPush push = new ServerPush.OffsetsReset(topic, consumerGroup, target, Map.of());
       for (Consumer member : registry.consumers().all(consumerGroup)) {
-        // One that is deaf now closes, and reads its offset again when it comes back.
+        // A client that cannot be notified is disconnected, and reads its offset again when it
+        // reconnects.
         boolean _ = member.connection().push(push);
       }
     }
   }
 
-  /** As they are kept beside the groups. */
+  /**
+   * The read rules that are stored alongside the groups.
+   */
   private record StoredReadRules(GroupTable groups, Topics topics) implements ReadRules {
 
     @Override
@@ -238,8 +241,7 @@ public record Directory(
           "group " + group.name() + " cannot have the retry policy " + group.retryPolicy(),
           "Give delays from 0 to "
               + LONGEST_DELAY_MS
-              + " ms; an exponential policy needs an initial delay and a multiplier of at least 1"
-              + " and a longest delay that is no shorter than the initial one.");
+              + " ms; an exponential policy needs an initial delay and a multiplier of at" + " least 1, and a maximum delay no shorter than the initial delay.");
     }
   }
 

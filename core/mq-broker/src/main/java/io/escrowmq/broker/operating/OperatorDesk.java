@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The register and the decisions of the transaction coordinator, behind the broker's gate. */
+/**
+ * Exposes the transaction coordinator's register and manual decisions to operators. Changes are subject to the broker's admission control.
+ */
 public record OperatorDesk(
     TransactionCoordinator coordinator,
     OperatorDecisions decisions,
@@ -124,6 +126,6 @@ public record OperatorDesk(
   private static <T> T checked(Supplier<T> call) {
     return Failures.translate(
         call,
-        "docs/operating/transactions.md describes handles, cursors, limits and decisions by hand.");
+        "docs/operating/transactions.md describes handles, cursors, limits and manual" + " decisions.");
   }
 }

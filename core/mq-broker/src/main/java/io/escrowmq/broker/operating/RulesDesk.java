@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** The coordinator's rules, behind the broker's gate. */
+/**
+ * Exposes the coordinator's check-back rules to operators. Changes are subject to the broker's admission control.
+ */
 public record RulesDesk(RuleBook book, Gate gate, StoredAuditLog audit) implements CheckRulesDesk {
 
   @Override

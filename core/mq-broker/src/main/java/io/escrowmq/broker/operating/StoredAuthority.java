@@ -28,14 +28,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users and access control lists: rows of two tables, all of them also in memory, where a change is
- * only once it is durable. The administrator of the settings is in memory only. Thread-safe.
+ * Stores users and access control lists in two tables and caches all of them in memory. A change reaches the cache only after it is durable. The administrator defined in the settings exists only in memory. Thread-safe.
  */
 public final class StoredAuthority implements Authority {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoredAuthority.class);
 
-  /** More users would make every look through all of them slow, and fill the memory. */
+  /**
+   * Bounds memory use and the time needed to iterate over all users.
+   */
   private static final int MOST_USERS = 10_000;
 
   private static final int LONGEST_SECRET = 1024;
@@ -48,13 +49,14 @@ public final class StoredAuthority implements Authority {
   private final Map<String, User> users = new ConcurrentSkipListMap<>();
   private final Map<String, Acl> acls = new ConcurrentSkipListMap<>();
 
-  /** Those who may log in now, with what they may do; derived from the two maps. */
+  /**
+   * The enabled users with their permissions, derived from the two maps above.
+   */
   private final Map<String, Principal> principals = new ConcurrentHashMap<>();
 
   /**
-   * Loads every user; blocks.
-   *
-   * @param fourEyes whether decisions by hand take two super users
+   * Loads all users. Blocks.
+   * @param fourEyes whether manual decisions require two super users
    */
   public StoredAuthority(
       Storage storage, SecuritySettings settings, boolean fourEyes, StoredAuditLog audit) {
@@ -130,7 +132,7 @@ public final class StoredAuthority implements Authority {
           throw new BrokerException(
               ErrorCode.INVALID_PARAMETER,
               "there are " + MOST_USERS + " users, and no more may be added",
-              "Delete users that nobody needs any more.");
+              "Delete users that are no longer needed.");
         }
         check(user);
         write(user);
@@ -278,8 +280,7 @@ public final class StoredAuthority implements Authority {
           length == 0
               ? "the password of user " + user.name() + " is missing"
               : "the password of user " + user.name() + " is too long",
-          ("Give one of 1 to %s characters. (mqadmin copyUser gets passwords only from a"
-                  + " server with escrowmq.security.secrets-readable=true, asked by a super user.)")
+          ("Use a password of 1 to %s characters. (mqadmin copyUser gets passwords only from" + " a server with escrowmq.security.secrets-readable=true, and only for a super" + " user.)")
               .formatted(LONGEST_SECRET));
     }
   }

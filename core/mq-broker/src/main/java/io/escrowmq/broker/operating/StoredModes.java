@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Request modes as rows of the table {@code request-modes}: key {@code topic@group} in UTF-8, value
- * one byte, 1 for pop, and int32 with how many members a member shares its queues.
+ * Stores request modes as rows of the table {@code request-modes}. The key is {@code topic@group} in UTF-8. The value is one byte (1 for POP) and an int32, the number of members with which a member shares its queues.
  */
 public record StoredModes(Storage storage, Topics topics, GroupTable groups, StoredAuditLog audit)
     implements RequestModes {

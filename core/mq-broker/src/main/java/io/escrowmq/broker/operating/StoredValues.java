@@ -17,8 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Named values as rows of the table {@code values}: key the namespace, a zero character and the
- * key, value the text, both in UTF-8.
+ * Stores named values as rows of the table {@code values}. The key is the namespace, a zero character and the value's key; the value is the text. Both are in UTF-8.
  */
 public record StoredValues(Storage storage, StoredAuditLog audit) implements NamedValues {
 
@@ -49,7 +48,7 @@ public record StoredValues(Storage storage, StoredAuditLog audit) implements Nam
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "the value of " + key + " has " + text.size() + " bytes",
-          "At most " + Tables.MAX_VALUE_BYTES + " are kept.");
+          "The limit is " + Tables.MAX_VALUE_BYTES + " bytes.");
     }
     Failures.await(
         storage.write(
@@ -58,7 +57,9 @@ public record StoredValues(Storage storage, StoredAuditLog audit) implements Nam
                 record("value.set", namespace, key, Map.of("bytes", text.size())))));
   }
 
-  /** Only how long the text is: it may be anything. */
+  /**
+   * Builds an audit record with only the value's length, because the value may contain anything.
+   */
   private Mutation record(String action, String namespace, String key, Map<String, ?> after) {
     Map<String, ?> before =
         find(namespace, key).map(text -> Map.of("bytes", Bytes.utf8(text).size())).orElse(Map.of());

@@ -11,10 +11,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Users as rows of the table {@code users}: key the name in UTF-8; value int8 version, int8 flags
- * (1 super user, 2 disabled), text secret, and if the user has roles int8 with their bits (1 LOOK,
- * 2 OPERATE, 4 SETTLE, 8 ADMIN). Signatures are made with the secret itself, so it cannot be stored
- * as a hash.
+ * Encodes users as rows of the table {@code users}. The key is the name in UTF-8. The value is an int8 version, int8 flags (1 super user, 2 disabled), the secret as a string and, if the user has roles, an int8 bit set of them (1 LOOK, 2 OPERATE, 4 SETTLE, 8 ADMIN). Signatures are computed from the secret itself, so it cannot be stored as a hash.
  */
 final class UserCodec {
 

@@ -1,4 +1,6 @@
-/** What operators see and do, users and their rights included. */
+/**
+ * Administrative services for operators, including users and their permissions.
+ */
 @NullMarked
 package io.escrowmq.broker.operating;
 

@@ -3,15 +3,15 @@ package io.escrowmq.broker.pop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * That a queue had nothing more for a group, so that others need not ask it: a request looks at all
- * queues of its topic, and most of them are empty when it comes.
- *
- * @param cursor first offset that the group has not seen, -1 if there may be something
- * @param untilMs when the first message comes back that is out, on the monotonic clock
+ * Records that a queue had no more messages for a group, so that later requests can skip the queue. A request checks all queues of its topic, and most of them are usually empty.
+ * @param cursor the first offset that the group has not seen, or -1 if messages may be available
+ * @param untilMs the time at which the earliest lease expires, on the monotonic clock
  */
 record Drained(long cursor, long untilMs) {
 
-  /** There may be something. */
+  /**
+   * Messages may be available.
+   */
   static final Drained NOT = new Drained(-1, 0);
 
   static Drained of(@Nullable InFlight flight, long nowMs) {
@@ -20,7 +20,9 @@ record Drained(long cursor, long untilMs) {
         : new Drained(flight.cursor(), flight.nextEnd().orElse(Long.MAX_VALUE));
   }
 
-  /** Whether it still is so, with the next offset that the queue will give. */
+  /**
+   * Whether the queue is still drained, given the next offset that it will assign.
+   */
   boolean holds(long nextOffset, long nowMs) {
     return cursor == nextOffset && nowMs < untilMs;
   }

@@ -15,9 +15,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a group is in one queue, when it pops: everything below the cursor was looked at, and
- * what was handed out and is not acknowledged is in a lease. Knows which leases changed since they
- * were last written. All times are of the monotonic clock. No I/O, no clock; not thread-safe.
+ * The POP state of one group in one queue. All offsets below the cursor have been examined, and every delivered but unacknowledged message belongs to a lease. Tracks which leases have changed since they were last written. All times are on the monotonic clock. Does no I/O and reads no clock; not thread-safe.
  */
 final class InFlight {
 
@@ -28,7 +26,9 @@ final class InFlight {
   private final Map<LeaseId, Lease> byId = new HashMap<>();
   private final Set<LeaseId> changed = new HashSet<>();
 
-  /** Begins at an offset with nothing handed out. */
+  /**
+   * Starts at the given offset with no messages in flight.
+   */
   InFlight(long cursor) {
     this.cursor = cursor;
   }
@@ -41,27 +41,37 @@ final class InFlight {
 
   record Again(long offset, int attempt) {}
 
-  /** The first offset never looked at. */
+  /**
+   * Returns the first offset that has never been examined.
+   */
   long cursor() {
     return cursor;
   }
 
-  /** Everything below this offset is done. */
+  /**
+   * Returns the offset below which all messages are settled.
+   */
   long committed() {
     return byOffset.isEmpty() ? cursor : Math.min(cursor, byOffset.firstKey());
   }
 
-  /** Messages handed out and not acknowledged. */
+  /**
+   * Returns the number of delivered but unacknowledged messages.
+   */
   int size() {
     return byOffset.size();
   }
 
-  /** Nothing below this offset needs to be looked at again. */
+  /**
+   * Advances the cursor; offsets below it need not be examined again.
+   */
   void advance(long to) {
     cursor = Math.max(cursor, to);
   }
 
-  /** True while an ordered request must wait: something is out, and not for this very request. */
+  /**
+   * Whether an ordered request must wait because an unexpired lease belongs to a different request.
+   */
   boolean blocks(String attemptId, long nowMs) {
     for (Lease lease : byEnd.descendingSet()) {
       if (lease.isOver(nowMs)) {
@@ -74,7 +84,9 @@ final class InFlight {
     return false;
   }
 
-  /** Up to so many messages whose time is over, each with the number of its next attempt. */
+  /**
+   * Returns up to {@code max} messages with expired leases, each with the number of its next attempt.
+   */
   List<Again> due(long nowMs, int max) {
     List<Again> due = new ArrayList<>();
     for (Lease lease : byEnd) {
@@ -92,8 +104,7 @@ final class InFlight {
   }
 
   /**
-   * The first messages for an ordered request that is not blocked, in offset order: a message whose
-   * time is over counts as another attempt, one that is out for this very request does not.
+   * Returns the first in-flight messages for an ordered request that is not blocked, in offset order. A message with an expired lease counts as a new attempt; a message still leased to this same request does not.
    */
   List<Again> inOrder(long nowMs, int max) {
     List<Again> next = new ArrayList<>();
@@ -120,7 +131,9 @@ final class InFlight {
     return last;
   }
 
-  /** True if there is a message whose time is not over. */
+  /**
+   * Whether any message has an unexpired lease.
+   */
   boolean isAnyOut(long nowMs) {
     return !byEnd.isEmpty() && !byEnd.last().isOver(nowMs);
   }
@@ -137,8 +150,7 @@ final class InFlight {
   }
 
   /**
-   * When the next messages come back of which nobody was told. It may be over: time passes while a
-   * change is written.
+   * Returns the earliest lease expiry of which waiting requests have not been notified. It may be in the past, because time passes while a change is written.
    */
   OptionalLong nextEnd() {
     for (Lease lease : byEnd) {
@@ -149,12 +161,16 @@ final class InFlight {
     return OptionalLong.empty();
   }
 
-  /** Whoever waits is told of everything that came back until now. */
+  /**
+   * Records that waiting requests are notified of all leases that have expired by the given time.
+   */
   void told(long nowMs) {
     toldMs = nowMs;
   }
 
-  /** Hands messages out; what had them before has them no more. */
+  /**
+   * Leases messages, removing them from their previous leases.
+   */
   void lease(Lease lease) {
     lease.attempts().keySet().forEach(this::remove);
     put(lease);
@@ -170,8 +186,7 @@ final class InFlight {
   }
 
   /**
-   * Whose word about a message counts: {@link Delivery.Outcome#DONE} for this lease's, and for
-   * everybody's where the message is done with.
+   * Checks whether a lease may settle a message. Returns {@link Delivery.Outcome#DONE} if the message belongs to this lease, or is already settled.
    */
   Delivery.Outcome standing(long offset, LeaseId id) {
     Lease lease = byOffset.get(offset);
@@ -181,7 +196,9 @@ final class InFlight {
     return lease.id().equals(id) ? Delivery.Outcome.DONE : Delivery.Outcome.STALE;
   }
 
-  /** Another end for the lease of a message, with all others in it. */
+  /**
+   * Changes the expiry of the lease that contains the message, for all messages of that lease.
+   */
   Delivery.Outcome hold(long offset, LeaseId id, long visibleAtMs, long endsAtMs) {
     Delivery.Outcome outcome = standing(offset, id);
     Lease lease = byOffset.get(offset);
@@ -193,7 +210,9 @@ final class InFlight {
     return outcome;
   }
 
-  /** Another end for one message. A message that nobody has any more stays as it is. */
+  /**
+   * Moves one message to a new lease with a different expiry. A message that is no longer leased is unchanged.
+   */
   Delivery.Outcome move(long offset, LeaseId id, LeaseId newId, long visibleAtMs, long endsAtMs) {
     Lease lease = byOffset.get(offset);
     if (lease == null) {
@@ -208,7 +227,9 @@ final class InFlight {
     return Delivery.Outcome.DONE;
   }
 
-  /** Nobody gets this message again. */
+  /**
+   * Removes the message from its lease, so that it is never delivered again.
+   */
   void remove(long offset) {
     Lease lease = byOffset.remove(offset);
     if (lease == null) {
@@ -222,18 +243,24 @@ final class InFlight {
     }
   }
 
-  /** Whether a message was handed out and is not done with. */
+  /**
+   * Whether the message has been delivered and is not yet settled.
+   */
   boolean isOut(long offset) {
     return byOffset.containsKey(offset);
   }
 
-  /** How often a message that is out was handed out before; 0 if it is not out. */
+  /**
+   * Returns the number of earlier deliveries of an in-flight message, or 0 if the message is not in flight.
+   */
   int attemptOf(long offset) {
     Lease lease = byOffset.get(offset);
     return lease == null ? 0 : attemptOf(offset, lease);
   }
 
-  /** Forgets everything handed out and goes on at this offset. */
+  /**
+   * Drops all leases and continues at the given offset.
+   */
   void reset(long offset) {
     changed.addAll(byId.keySet());
     byOffset.clear();
@@ -246,7 +273,9 @@ final class InFlight {
     return changed.size();
   }
 
-  /** The leases that were changed since the last call, each with what it is now; null if over. */
+  /**
+   * Returns the leases that changed since the last call, each with its current state, or null if the lease was removed.
+   */
   Map<LeaseId, @Nullable Lease> takeChanges() {
     Map<LeaseId, @Nullable Lease> taken = HashMap.newHashMap(changed.size());
     changed.forEach(id -> taken.put(id, byId.get(id)));

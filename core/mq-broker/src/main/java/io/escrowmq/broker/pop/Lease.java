@@ -5,14 +5,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Messages of one queue that were handed out together and are not acknowledged yet. Not
- * thread-safe.
- *
- * @param visibleAtMs when the messages may be handed out again, milliseconds since the epoch: what
- *     a restart goes by
- * @param endsAtMs the same on the monotonic clock, which nobody puts back
- * @param attemptId what the consumer calls the request, empty for nothing
- * @param attempts by offset, how often the message was handed out before; changed by its owner only
+ * Messages of one queue that were delivered together and are not yet acknowledged. Not thread-safe.
+ * @param visibleAtMs the time at which the messages may be redelivered, in milliseconds since the epoch; used after a restart
+ * @param endsAtMs the same time on the monotonic clock, which never goes backward
+ * @param attemptId the consumer's id for the request, or empty if there is none
+ * @param attempts the number of earlier deliveries of each message, by offset; modified only by the lease's owner
  */
 record Lease(
     LeaseId id,
@@ -28,7 +25,9 @@ record Lease(
     attempts = new TreeMap<>(attempts);
   }
 
-  /** Whether it has ended by a time of the monotonic clock. */
+  /**
+   * Whether the lease has expired at the given time of the monotonic clock.
+   */
   boolean isOver(long steadyMs) {
     return endsAtMs <= steadyMs;
   }

@@ -3,8 +3,7 @@ package io.escrowmq.broker.pop;
 import java.util.Comparator;
 
 /**
- * Names one hand-over. The generation is drawn from a counter of the broker that starts somewhere
- * else in every run, so time and generation together never repeat within a queue.
+ * Identifies one lease. The generation comes from a broker counter that starts at a different value in every incarnation, so the combination of time and generation never repeats within a queue.
  */
 record LeaseId(long popTimeMs, int generation) implements Comparable<LeaseId> {
 

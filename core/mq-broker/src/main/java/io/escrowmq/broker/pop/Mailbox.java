@@ -12,9 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs jobs one after the other, in rounds: first all that wait, then what makes them last, then
- * their answers. So jobs that come while a round is being written share the next write. Submitting
- * is thread-safe and does not block.
+ * Runs jobs sequentially, in rounds. Each round runs the waiting jobs, writes their changes, and then completes their futures. Jobs that arrive while a round is being written therefore share the next write. Submitting is thread-safe and does not block.
  */
 final class Mailbox {
 
@@ -30,26 +28,35 @@ final class Mailbox {
     this.round = round;
   }
 
-  /** What happens around the jobs; called by one thread at a time. */
+  /**
+   * The callbacks of a round. Called by one thread at a time.
+   */
   interface Round {
 
-    /** True while the round may take another job. */
+    /**
+     * Whether the round can accept another job.
+     */
     boolean hasRoom();
 
-    /** Makes the jobs last; blocks. A failure fails all of them. */
+    /**
+     * Persists the changes of the round's jobs. Blocks. A failure fails all jobs of the round.
+     */
     void write();
 
-    /** Nothing of this round happened. */
+    /**
+     * Called when the write has failed, to discard the round's changes.
+     */
     void undone();
 
-    /** The answers are given. */
+    /**
+     * Called after the futures of the round's jobs have been completed.
+     */
     void answered();
   }
 
   /**
-   * Runs the job in a round of its turn.
-   *
-   * @param work the job; if it throws it must have changed nothing
+   * Queues the job for a round.
+   * @param work the job; if it throws, it must not have changed anything
    */
   <T> CompletionStage<T> submit(Supplier<T> work) {
     Job<T> job = new Job<>(work);
@@ -117,7 +124,7 @@ final class Mailbox {
           given.close();
         }
         answer.completeExceptionally(
-            failure == null ? new IllegalStateException("a job without a result") : failure);
+            failure == null ? new IllegalStateException("a job returned no result") : failure);
       } else {
         answer.complete(value);
       }

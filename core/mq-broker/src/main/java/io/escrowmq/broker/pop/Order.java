@@ -3,12 +3,11 @@ package io.escrowmq.broker.pop;
 import io.escrowmq.broker.filter.MessageFilter;
 
 /**
- * What a request wants of one queue.
- *
- * @param max most messages, at least 1
- * @param lease names the hand-over
- * @param visibleAtMs when the messages may be handed out again
- * @param fromEnd where a group without offset begins
+ * The part of a POP request that is directed at one queue.
+ * @param max the maximum number of messages, at least 1
+ * @param lease the id of the new lease
+ * @param visibleAtMs the time at which the messages may be redelivered
+ * @param fromEnd whether a group without an offset starts at the end of the queue
  */
 record Order(
     int max,

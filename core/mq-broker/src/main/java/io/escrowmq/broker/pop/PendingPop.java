@@ -12,29 +12,38 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request that is being answered: queues are asked now, or it waits. What it found so far belongs
- * to whoever claimed it.
+ * A POP request in progress, which is either reading queues or parked. Its results so far are owned by the thread that has claimed it.
  */
 final class PendingPop extends WaitingRequest<PopAnswer> {
   final PopRequest request;
   final MessageFilter filter;
   final Kind kind;
 
-  /** How many events there had been when it began to wait. */
+  /**
+   * The topic's event count when the request was parked.
+   */
   volatile long parkedAt;
 
   private volatile Progress progress = new Progress(new PopLease(0, 0, 0));
 
   enum Kind {
-    /** Messages, handed over. */
+    /**
+     * Leases and returns messages.
+     */
     POP,
-    /** Messages, only shown. */
+    /**
+     * Returns messages without leasing them.
+     */
     PEEK,
-    /** Whether there are messages. */
+    /**
+     * Reports only whether messages are available.
+     */
     NOTICE
   }
 
-  /** What was found since the queues are asked. */
+  /**
+   * The results collected in the current pass over the queues.
+   */
   static final class Progress {
     final PopLease lease;
     final List<Message> messages = new ArrayList<>();

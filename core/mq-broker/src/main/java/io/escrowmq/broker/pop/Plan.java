@@ -10,27 +10,37 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** What a request would change in a queue, gathered before anything is changed. */
+/**
+ * The changes that a request would make to a queue's state, collected before any of them is applied.
+ */
 final class Plan {
 
   final List<Message> messages = new ArrayList<>();
   final List<MessageBatch> sources = new ArrayList<>();
   final NavigableMap<Long, Integer> attempts = new TreeMap<>();
 
-  /** Dead letters by the offset of the message they are made of. */
+  /**
+   * The dead letters to append, by the offset of the original message.
+   */
   final Map<Long, Mutation.Append> deadLetters = new HashMap<>();
 
-  /** Offsets whose messages the retention took. */
+  /**
+   * The offsets of messages that retention has deleted.
+   */
   final List<Long> lost = new ArrayList<>();
 
   long cursor;
   long end;
   int again;
 
-  /** Later messages must not overtake one that could not be read now. */
+  /**
+   * Set when a message could not be read now, because later messages must not overtake it.
+   */
   boolean stopped;
 
-  /** There are new messages behind those looked at, and none of these was wanted. */
+  /**
+   * Set when no examined message matched and there are more new messages to examine.
+   */
   boolean unfinished;
 
   Plan(long cursor) {

@@ -3,7 +3,9 @@ package io.escrowmq.broker.pop;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What POP counts. Thread-safe. */
+/**
+ * The counters of POP consumption. Thread-safe.
+ */
 final class PopCounters {
 
   final LongAdder popped = new LongAdder();

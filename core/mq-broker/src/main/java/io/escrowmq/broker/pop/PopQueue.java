@@ -24,18 +24,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a group does in one queue. Everything that happens to the state happens in the rounds of a
- * mailbox: it is changed in memory, written as one batch and only then answered. When a write
- * fails, the state is forgotten and read from the store again. Thread-safe.
+ * Manages one group's POP consumption of one queue. All state changes run in the rounds of a {@link Mailbox}: the state is changed in memory and written as one batch, and only then are the requests completed. If a write fails, the state is discarded and reloaded from the store. Thread-safe.
  */
 final class PopQueue {
 
   private static final Logger LOG = LoggerFactory.getLogger(PopQueue.class);
 
-  /** Keeps a batch below {@link WriteBatch#MAX_MUTATIONS} with what one more request can add. */
+  /**
+   * Keeps a batch below {@link WriteBatch#MAX_MUTATIONS}, including the mutations that one more request can add.
+   */
   private static final int MAX_CHANGES = 1_000;
 
-  /** Another request can add as much once more. */
+  /**
+   * One more request can add up to the same amount again.
+   */
   private static final long MAX_DEAD_LETTER_BYTES = 2 * 1024 * 1024;
 
   private static final int LOOKED_AT_PER_TICK = 256;
@@ -61,25 +63,33 @@ final class PopQueue {
     this.mailbox = new Mailbox(side.background().workers(), round);
   }
 
-  /** True if a pop that is not in order would find nothing; false does not say the opposite. */
+  /**
+   * Returns true if an unordered pop would find nothing. False does not guarantee that a message is available.
+   */
   boolean isDrained() {
     Drained known = drained;
     return !known.equals(Drained.NOT)
         && known.holds(side.log().bounds(queue).max(), side.steadyMs());
   }
 
-  /** Asks in a round of its turn; the answer comes when what changed is written. */
+  /**
+   * Runs the operation in a round. The result completes when the operation's changes have been written.
+   */
   <T> CompletionStage<T> ask(Function<Round, T> question) {
     return mailbox.submit(() -> question.apply(round));
   }
 
-  /** Somebody else decided where the group is. */
+  /**
+   * Called when the group's offset was changed from outside this class.
+   */
   void moved(long offset) {
     drained = Drained.NOT;
     CompletionStage<Boolean> _ = ask(it -> it.moved(offset));
   }
 
-  /** The state and what happens to it; one thread at a time. */
+  /**
+   * The queue's state and the operations on it. Used by one thread at a time.
+   */
   final class Round implements Mailbox.Round {
 
     private final List<Mutation> deadLetters = new ArrayList<>();
@@ -105,7 +115,8 @@ final class PopQueue {
       }
       Plan plan = reader.plan(state, order, now);
       apply(state, plan);
-      // Dead letters took the room of others: each turn ends with fewer that could become some.
+      // Dead letters used up the request's capacity, so plan again. This terminates because each
+      // iteration leaves fewer messages that can become dead letters.
       while (plan.messages.isEmpty() && !plan.deadLetters.isEmpty() && hasRoom()) {
         plan.close();
         plan = reader.plan(state, order, now);
@@ -123,7 +134,9 @@ final class PopQueue {
       return taken(state, plan, now);
     }
 
-    /** Shows what a pop would hand out. */
+    /**
+     * Returns the messages that a pop would deliver, without leasing them.
+     */
     Taken peek(Order order) {
       InFlight state = loaded(order.fromEnd());
       long now = side.steadyMs();
@@ -133,7 +146,9 @@ final class PopQueue {
       return taken(state, reader.plan(state, order, now), now);
     }
 
-    /** Says whether a pop would find something: more than 0 is left then. */
+    /**
+     * Checks whether a pop would find messages, in which case the result's remaining count is greater than 0.
+     */
     Taken look(Order order) {
       InFlight state = loaded(order.fromEnd());
       long now = side.steadyMs();
@@ -152,7 +167,9 @@ final class PopQueue {
       return Math.max(0, end - state.cursor());
     }
 
-    /** Nothing is skipped here: where looking takes too long, the pop that follows moves on. */
+    /**
+     * Does not advance the cursor. If the scan takes too long, the subsequent pop advances it.
+     */
     private long wanted(InFlight state, Order order, long now) {
       Plan plan = reader.plan(state, order, now);
       try {
@@ -169,7 +186,9 @@ final class PopQueue {
       return new Taken(List.copyOf(plan.messages), List.copyOf(plan.sources), rest, unfinished);
     }
 
-    /** The consumer is done with these, which are all of this queue. */
+    /**
+     * Acknowledges the deliveries, all of which must belong to this queue.
+     */
     List<Delivery.Outcome> ack(List<Delivery> deliveries) {
       tally.promised = true;
       InFlight state = loadedOrNull();
@@ -214,7 +233,9 @@ final class PopQueue {
               : new PopLease(delivery.popTimeMs(), 0, delivery.generation()));
     }
 
-    /** Whoever gives a message back and says no time leaves that to the group's policy. */
+    /**
+     * Takes the delay from the group's retry policy, for a consumer that returns a message without specifying a time.
+     */
     private PopLease byPolicy(@Nullable InFlight state, Delivery delivery, PopLease wish) {
       int attempts = state == null ? 0 : state.attemptOf(delivery.offset());
       long delayMs = side.checks().groups().retryPolicy(group).delayMs(attempts).orElse(0);
@@ -222,7 +243,9 @@ final class PopQueue {
           wish.popTimeMs(), Math.min(delayMs, Popping.LONGEST_INVISIBLE_MS), wish.generation());
     }
 
-    /** Another end for all messages that were handed over with these. */
+    /**
+     * Changes the lease expiry of these messages and of all messages that were leased together with them.
+     */
     List<Delivery.Outcome> hold(List<Delivery> deliveries, long invisibleMs) {
       tally.promised = true;
       InFlight state = loadedOrNull();
@@ -237,7 +260,9 @@ final class PopQueue {
           .toList();
     }
 
-    /** The message becomes a dead letter. */
+    /**
+     * Moves the message to the dead-letter topic.
+     */
     Delivery.Outcome giveUp(Delivery delivery) {
       tally.promised = true;
       InFlight state = loadedOrNull();
@@ -257,7 +282,8 @@ final class PopQueue {
       if (state == null) {
         return true;
       }
-      // Not in memory only any more, so that it cannot be written over what this queue writes.
+      // Flush the offset first, so that a later flush cannot overwrite the offset that this queue
+      // writes.
       OptionalLong newest = side.offsets().settled(group, queue);
       long to = newest.orElse(offset);
       if (to != state.committed()) {
@@ -270,7 +296,9 @@ final class PopQueue {
       return true;
     }
 
-    /** The rows are going to be removed. */
+    /**
+     * Discards the in-memory state, before the rows are deleted.
+     */
     boolean forget() {
       flight = null;
       return true;
@@ -317,7 +345,8 @@ final class PopQueue {
       flight = fresh;
       writtenCursor = -1;
       writtenOffset = offset.orElse(-1);
-      // Where a group begins must not depend on when its first message comes.
+      // Write immediately, so that a group's start offset does not depend on when its first message
+      // arrives.
       writeNow = true;
       return fresh;
     }
@@ -336,7 +365,8 @@ final class PopQueue {
       writtenCursor = cursor.getAsLong();
       writtenOffset = restored.committed();
       OptionalLong offset = side.offsets().settled(group, queue);
-      // Both rows are written together: if they differ, somebody moved the group meanwhile.
+      // Both rows are written together, so a difference means that the group's offset was reset in
+      // the meantime.
       if (offset.isPresent() && offset.getAsLong() != restored.committed()) {
         restored.reset(offset.getAsLong());
         writtenOffset = offset.getAsLong();

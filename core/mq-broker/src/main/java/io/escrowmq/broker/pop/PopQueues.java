@@ -13,8 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
- * The queues that groups pop from, as many as were asked for since the start: a few hundred bytes
- * each beside what is handed out. Thread-safe.
+ * Holds a {@link PopQueue} for every group and queue requested since startup. Each takes a few hundred bytes, plus its leases. Thread-safe.
  */
 final class PopQueues {
 
@@ -24,10 +23,9 @@ final class PopQueues {
   private final Map<Key, PopQueue> queues = new ConcurrentHashMap<>();
 
   /**
-   * What the queues share.
-   *
-   * @param available is told that there may be something for a group in a queue; does not block
-   * @param closed true once somebody else may have the store: timers do nothing then
+   * The components that the queues share.
+   * @param available called when a queue may have messages for a group; does not block
+   * @param closed true once another server may own the store; timers then do nothing
    */
   record Parts(
       ReadSide side,

@@ -19,16 +19,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The rows of a group in a queue. Neither groups nor topics can have the separator in their names.
- *
- * <ul>
- *   <li>table {@code pop-cursors}, key {@code group@topic@queue}, value the cursor, int64;
- *   <li>table {@code pop-leases}, key {@code group@topic@queue@} and 24 hexadecimal digits, pop
- *       time and generation; value: byte 1, int64 when the messages are visible again, int16 length
- *       and attempt id in UTF-8, int32 number of messages, then per message the offset's distance
- *       from the one before (the first from 0) and the number of earlier hand-overs, both as
- *       numbers of 7 bits a byte, lowest first.
- * </ul>
+ * Encodes the POP rows of one group in one queue. Group and topic names cannot contain the separator. <ul> <li>Table {@code pop-cursors}: the key is {@code group@topic@queue}, and the value is the cursor as int64. <li>Table {@code pop-leases}: the key is {@code group@topic@queue@} followed by 24 hexadecimal digits for pop time and generation. The value is the byte 1, the int64 time at which the messages become visible again, the attempt id in UTF-8 with an int16 length, and the int32 number of messages. Each message follows as the delta from the previous offset (the first from 0) and the number of earlier deliveries, both as varints with 7 bits per byte, least significant first. </ul>
  */
 final class PopRows {
 
@@ -46,7 +37,9 @@ final class PopRows {
     this.leasePrefix = key + "@";
   }
 
-  /** The cursor, if the group ever popped here. Reads the store. */
+  /**
+   * Returns the cursor, or empty if the group has never popped from the queue. Reads the store.
+   */
   OptionalLong cursor(Tables tables) {
     Optional<TableRow> row = tables.get(CURSORS, cursorKey);
     return row.isEmpty()
@@ -54,7 +47,9 @@ final class PopRows {
         : OptionalLong.of(ByteReader.ofRow("a cursor", row.get().value().toArray()).int64());
   }
 
-  /** Every lease, on the monotonic clock. Reads the store. */
+  /**
+   * Returns all leases, with their expiry converted to the monotonic clock. Reads the store.
+   */
   List<Lease> leases(Tables tables, TimeSource time) {
     List<Lease> leases = new ArrayList<>();
     for (TableRow row : TableScan.all(tables, LEASES, Bytes.utf8(leasePrefix))) {
@@ -81,7 +76,9 @@ final class PopRows {
     return new Mutation.Delete(LEASES, key(id));
   }
 
-  /** Removes everything of a group. Reads the store. */
+  /**
+   * Returns the mutations that delete all POP rows of a group. Reads the store.
+   */
   static List<Mutation> deletionsOf(Tables tables, String group) {
     List<Mutation> deletions = new ArrayList<>();
     Bytes prefix = Bytes.utf8(group + "@");
@@ -113,7 +110,7 @@ final class PopRows {
     int format = in.uint8();
     if (format != FORMAT) {
       throw new IllegalStateException(
-          "a lease of the table " + LEASES + " has format " + format + ", this server knows 1");
+          "a lease of the table " + LEASES + " has format " + format + ", but this server supports only format 1");
     }
     long visibleAtMs = in.int64();
     String attemptId = in.text16();
@@ -123,7 +120,8 @@ final class PopRows {
       offset += in.varint();
       attempts.put(offset, (int) in.varint());
     }
-    // Never longer than it was made for: the clock may have been put back since.
+    // Cap the remaining time at the lease's original duration, because the clock may have been set
+    // back.
     long leftMs = Math.min(visibleAtMs - time.nowMs(), Math.max(0, visibleAtMs - id.popTimeMs()));
     long endsAtMs = time.steadyMs() + leftMs;
     return new Lease(id, visibleAtMs, endsAtMs, attemptId, attempts);

@@ -5,14 +5,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a group that pops did with one message, as it was last written.
- *
- * @param out true if it was handed out and is not done with
- * @param failures how often it was handed out before, and not acknowledged
+ * The last written delivery status of one message for a POP group.
+ * @param out whether the message has been delivered and is not yet settled
+ * @param failures the number of earlier deliveries that were not acknowledged
  */
 public record PopStanding(boolean out, int failures) {
 
-  /** Empty if the group does not pop there or did not get that far. Reads the store. */
+  /**
+   * Returns the status, or empty if the group does not pop from the queue or has not reached the offset. Reads the store.
+   */
   public static Optional<PopStanding> of(ReadSide side, String group, QueueId queue, long offset) {
     PopRows rows = new PopRows(group, queue);
     OptionalLong cursor = rows.cursor(side.storage().tables());

@@ -16,39 +16,46 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that wait for messages, by topic and group, the oldest first. An event (a message
- * arrived, came back, or may be taken in order now) wakes one request of each group it is for: who
- * leaves something wakes the next. Thread-safe; never blocks.
+ * Holds the POP requests that wait for messages, by topic and group, oldest first. An event (a message was appended, became visible again, or became available to an ordered request) wakes one request of each affected group. A request that leaves messages behind wakes the next request. Thread-safe; never blocks.
  */
 final class PopWaiters {
   private final Background background;
   private final int maxWaiting;
   private final BiConsumer<PendingPop, Integer> resume;
 
-  /** Topics somebody asked for once; as many as there are topics. */
+  /**
+   * One entry for every topic that has ever been requested, so bounded by the number of topics.
+   */
   private final Map<String, Waiting> topics = new ConcurrentHashMap<>();
 
   private final AtomicInteger count = new AtomicInteger();
   private volatile boolean closed;
 
-  /** The requests of a topic; guarded by itself. */
+  /**
+   * The waiting requests of one topic. Guarded by its own monitor.
+   */
   private static final class Waiting {
     private long events;
     private final Map<String, Queue<PendingPop>> groups = new HashMap<>();
   }
 
-  /** What came of an attempt to wait. */
+  /**
+   * The result of an attempt to park a request.
+   */
   enum Parking {
     WAITS,
-    /** Something happened since the queues were asked: ask again. */
+    /**
+     * An event occurred after the queues were read, so they must be read again.
+     */
     NEWS,
-    /** Too many wait, or nobody may wait any more. */
+    /**
+     * Too many requests are waiting, or the broker is closing.
+     */
     FULL
   }
 
   /**
-   * @param resume goes on with a request, in a queue or in any ({@link PopRequest#ANY_QUEUE}); may
-   *     block
+   * @param resume continues a request, in one queue or in any ({@link PopRequest#ANY_QUEUE}); may block
    */
   PopWaiters(Background background, int maxWaiting, BiConsumer<PendingPop, Integer> resume) {
     this.background = background;
@@ -56,7 +63,9 @@ final class PopWaiters {
     this.resume = resume;
   }
 
-  /** Number of events of the topic so far; to be asked before its queues are. */
+  /**
+   * Returns the topic's event count. Must be called before the topic's queues are read.
+   */
   long events(String topic) {
     Waiting waiting = topics.computeIfAbsent(topic, _ -> new Waiting());
     synchronized (waiting) {
@@ -64,7 +73,9 @@ final class PopWaiters {
     }
   }
 
-  /** Lets the request wait, unless there were events meanwhile. */
+  /**
+   * Parks the request, unless an event has occurred since the given event count.
+   */
   Parking park(PendingPop pop, long seenEvents) {
     if (closed || count.incrementAndGet() > maxWaiting) {
       if (!closed) {
@@ -108,7 +119,9 @@ final class PopWaiters {
     woken.forEach(pop -> goOn(pop, queue.queue()));
   }
 
-  /** There may be something for the group in the queue. */
+  /**
+   * Wakes one request of the group, because the queue may have messages for it.
+   */
   void wake(String group, QueueId queue) {
     Waiting waiting = topics.get(queue.topic());
     if (waiting == null) {
@@ -179,7 +192,9 @@ final class PopWaiters {
     return waitedFor;
   }
 
-  /** Requests of the group for the topic; see {@code PopServices#waiting}. */
+  /**
+   * Returns the number of the group's requests that wait on the topic and queue; see {@code PopServices#waiting}.
+   */
   int count(String group, String topic, int queue) {
     Waiting waiting = topics.get(topic);
     if (waiting == null) {

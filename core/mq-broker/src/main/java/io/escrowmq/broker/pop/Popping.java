@@ -36,16 +36,24 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The door of POP: checks requests, asks queues one after the other, lets requests wait. */
+/**
+ * The entry point of POP consumption. Validates requests, reads the queues one after another, and parks requests that find no messages.
+ */
 public final class Popping implements PopServices, PopLeases, OffsetTable.Moves {
 
-  /** Clients of Apache RocketMQ read this number as a mark of their own. */
+  /**
+   * Apache RocketMQ clients interpret this number as a special marker.
+   */
   private static final int RESERVED_GENERATION = 999;
 
-  /** Most messages in one answer: more than any official client asks for. */
+  /**
+   * The maximum number of messages in one response, which is more than any official client requests.
+   */
   private static final int MOST_MESSAGES = 256;
 
-  /** For so long at most a consumer that died can hold up a group in order. */
+  /**
+   * The maximum lease duration. Bounds how long a failed consumer can block an ordered group.
+   */
   static final long LONGEST_INVISIBLE_MS = Duration.ofHours(12).toMillis();
 
   private final ReadSide side;
@@ -58,7 +66,7 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
   private final AtomicInteger turns = new AtomicInteger();
 
   /**
-   * @param firstGeneration another one in every run
+   * @param firstGeneration the first lease generation, which must differ in every incarnation
    */
   public Popping(ReadSide side, BrokerSettings settings, RequestModes modes, int firstGeneration) {
     this.side = side;
@@ -72,7 +80,9 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
             new PopQueues.Parts(side, settings, counters, waiters::wake, waiters::closed));
   }
 
-  /** Messages of the queue can be read: who waits for them hears it. Does not block. */
+  /**
+   * Wakes requests that wait for messages in the queue. Does not block.
+   */
   public void appended(QueueId queue) {
     waiters.appended(queue);
   }
@@ -89,9 +99,7 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
   }
 
   /**
-   * Somebody else says that the group is at this offset now. What it had handed out in the queue is
-   * forgotten: whoever commits an offset says that everything below is done and everything else is
-   * not.
+   * Called when the group's offset was set from outside POP. Drops the group's leases in the queue, because a committed offset means that all earlier messages are consumed and no later ones are.
    */
   @Override
   public void moved(String group, QueueId queue, long offset) {
@@ -108,7 +116,9 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
     statistics.put("waiting-pops", (long) waiters.count());
   }
 
-  /** Answers everybody who waits and lets nobody wait from now on. */
+  /**
+   * Completes all waiting requests and stops new requests from waiting.
+   */
   public void close() {
     waiters.close();
   }
@@ -152,7 +162,9 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
     return perQueue(consumerGroup, deliveries, PopQueue.Round::ack);
   }
 
-  /** Tells each queue about its deliveries; the outcomes are in the order of them all. */
+  /**
+   * Applies the operation to each queue's deliveries. The outcomes are in the order of the given deliveries.
+   */
   private CompletionStage<List<Delivery.Outcome>> perQueue(
       String consumerGroup,
       List<Delivery> deliveries,
@@ -251,9 +263,9 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
     }
     if (request.maxMessages() < 1 || request.invisibleMs() < 1) {
       throw invalid(
-          "a pop of %s messages for %s ms makes no sense"
+          "a pop of %s messages for %s ms is invalid"
               .formatted(request.maxMessages(), request.invisibleMs()),
-          "Ask for one message and one millisecond at least.");
+          "Request at least one message and an invisible time of at least one millisecond.");
     }
     if (request.attemptId().length() > PopRequest.MAX_ATTEMPT_ID_LENGTH) {
       throw invalid(
@@ -262,7 +274,9 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
     }
   }
 
-  /** Somebody woke it, or its time is over. */
+  /**
+   * Continues a request that was woken or has timed out.
+   */
   private void resume(PendingPop pop, int queue) {
     try {
       if (!pop.request.connection().isOpen() || waiters.closed()) {
@@ -271,7 +285,8 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
       } else if (queue == PopRequest.ANY_QUEUE) {
         ask(pop);
       } else {
-        // Only this queue has news, unless more happened since the request began to wait.
+        // Only this queue has new messages, unless further events occurred since the request was
+        // parked.
         new Tour(pop, pop.parkedAt + 1, 1, _ -> queue).next();
       }
     } catch (RuntimeException e) {
@@ -292,7 +307,8 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
     if (request.queue() == PopRequest.ANY_QUEUE) {
       QueueStride stride = request.stride();
       int stops = stride.of(known);
-      // A pop that is repeated begins where it did, and so finds what it was given.
+      // A retried ordered pop starts at the same queue, so that it finds the messages already
+      // leased to it.
       boolean named = request.ordered() && !request.attemptId().isEmpty();
       int turn = named ? request.attemptId().hashCode() : turns.getAndIncrement();
       int first = stops == 0 ? 0 : Math.floorMod(turn, stops);
@@ -302,7 +318,9 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
     }
   }
 
-  /** Asks queues one after the other until there are enough messages. */
+  /**
+   * Reads the queues one after another until the request has enough messages.
+   */
   private final class Tour {
     private final PendingPop pop;
     private final long seenEvents;
@@ -349,7 +367,9 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
           .whenComplete(this::took);
     }
 
-    /** The next one that may have something; null if there is none. */
+    /**
+     * Returns the next queue that may have messages, or null if there is none.
+     */
     private @Nullable PopQueue nextQueue() {
       PopRequest request = pop.request;
       while (stop < stops) {
@@ -357,7 +377,8 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
         stop++;
         PopQueue queue =
             queues.of(request.consumerGroup(), new QueueId(request.topic(), lastQueue));
-        // In order, who asks again gets what is out.
+        // An ordered request cannot skip a drained queue, because a retry receives the messages
+        // that are in flight.
         if (request.ordered() || !queue.isDrained()) {
           return queue;
         }
@@ -378,7 +399,7 @@ public final class Popping implements PopServices, PopLeases, OffsetTable.Moves 
         } else if (progress.messages.isEmpty()) {
           pop.failed(failure);
         } else {
-          // What another queue gave is leased to this request already.
+          // Messages from earlier queues are already leased to this request, so return them.
           finish(pop, this);
         }
       } catch (RuntimeException e) {

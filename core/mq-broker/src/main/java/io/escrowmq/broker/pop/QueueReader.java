@@ -17,23 +17,33 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the messages for a request in one queue. Changes nothing. May block for I/O. */
+/**
+ * Finds the messages for a request in one queue, without changing the queue's state. May block for I/O.
+ */
 record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
 
   private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
   private static final int FILTERED_READ_MESSAGES = 1024;
   private static final int MAX_READS = 16;
 
-  /** A group that has so many messages of a queue gets only those that come back. */
+  /**
+   * The maximum number of in-flight messages per group and queue. At this limit, the group receives only redeliveries.
+   */
   static final int MOST_OUT = 20_000;
 
-  /** Acknowledgements of the same queue wait as long. */
+  /**
+   * The time limit of a scan. Acknowledgements for the same queue wait while the scan runs.
+   */
   private static final long MAX_LOOKING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Dead letters of one batch; the others follow with the next. */
+  /**
+   * The maximum size of the dead letters in one batch; the rest follow in the next batch.
+   */
   private static final long MAX_DEAD_LETTER_BYTES = 4 * 1024 * 1024;
 
-  /** Messages that come back, then new ones. Must be closed if it is not used. */
+  /**
+   * Plans the redeliveries first, then new messages. The plan must be closed if it is not used.
+   */
   Plan plan(InFlight flight, Order order, long nowMs) {
     Plan plan = new Plan(flight.cursor());
     boolean whole = false;
@@ -42,9 +52,9 @@ record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
           order.ordered() ? flight.inOrder(nowMs, order.max()) : flight.due(nowMs, order.max());
       readAgain(plan, again, side.maxRetries(group), order.ordered());
       int room = Math.min(order.max() - plan.messages.size(), MOST_OUT - flight.size());
-      // An ordered request that is sent again gets what it got, and not more behind it.
+      // A retried ordered request receives the same messages as before, and no additional ones.
       boolean repeats = order.ordered() && flight.isAnyOut(nowMs);
-      // Nor does a new message overtake one that comes back and was not looked at yet.
+      // A new message must also not overtake a pending redelivery that has not been examined yet.
       boolean overtakes = order.ordered() && again.size() < flight.size();
       if (room > 0 && !plan.stopped && !repeats && !overtakes) {
         readNew(plan, order.filter(), room);
@@ -61,7 +71,9 @@ record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
     }
   }
 
-  /** Dead letters among messages that come back; the others stay where they are. */
+  /**
+   * Plans dead letters for the expired messages that have exhausted their retries. The other messages are unchanged.
+   */
   Plan exhausted(InFlight flight, List<Again> due) {
     int maxRetries = side.maxRetries(group);
     Plan plan = new Plan(flight.cursor());
@@ -74,7 +86,9 @@ record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
     return plan;
   }
 
-  /** The dead letter of a message that is out, whose consumer gives it up. */
+  /**
+   * Plans the dead letter for an in-flight message that its consumer has given up.
+   */
   Plan givenUp(InFlight flight, long offset) {
     int attempt = flight.attemptOf(offset);
     Plan plan = new Plan(flight.cursor());
@@ -87,7 +101,7 @@ record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
       throw new BrokerException(
           ErrorCode.STORE_FULL,
           "message " + offset + " of " + queue + " cannot become a dead letter now",
-          "Try again; the server's log says why.");
+          "Try again; the server's log gives the reason.");
     }
     return plan;
   }
@@ -145,7 +159,8 @@ record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
       return false;
     }
     if (side.storage().maintenance().health().state() == StorageHealth.State.FULL) {
-      // A batch with a message would be refused as a whole, with what else the request gets.
+      // A full store would reject the whole batch because of the dead letter, including the
+      // request's other changes.
       return false;
     }
     try {
@@ -154,7 +169,7 @@ record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
       return true;
     } catch (BrokerException e) {
       LOG.warn(
-          "message {} of {} cannot become a dead letter of group {}: {}. It stays until it can",
+          "message {} of {} cannot become a dead letter of group {}: {}. It stays in its" + " queue until this succeeds",
           message.queueOffset(),
           queue,
           group,
@@ -182,7 +197,7 @@ record QueueReader(String group, QueueId queue, ReadSide side, int maxBytes) {
       int before = plan.messages.size();
       look(plan, filter, batch.messages(), left);
       left -= plan.messages.size() - before;
-      // A waiting consumer is better served with some messages now.
+      // Return the messages found so far instead of keeping the consumer waiting.
       if (!plan.messages.isEmpty()) {
         return;
       }

@@ -15,7 +15,9 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Optional;
 
-/** What pulls and pops are served from, and the rules for both. Thread-safe; may block. */
+/**
+ * The components and access checks that pull and POP requests share. Thread-safe; may block.
+ */
 public record ReadSide(
     Storage storage,
     Background background,
@@ -26,7 +28,9 @@ public record ReadSide(
     Redelivery redelivery,
     Counters counters) {
 
-  /** The number of queues that the group may read; refuses whoever may not. */
+  /**
+   * Returns the number of queues that the group may read, or rejects a group that may not read the topic.
+   */
   int readQueues(String group, String topic) {
     gate.checkOpen();
     checks.ensure(group);
@@ -36,8 +40,7 @@ public record ReadSide(
   }
 
   /**
-   * The number of queues that a group may have messages of: 0 if there is no such group or topic.
-   * What a group has it may give back, whatever it may read now.
+   * Returns the number of queues in which the group may have in-flight messages, or 0 if the group or topic does not exist. A group may settle its in-flight messages regardless of its current read permissions.
    */
   int queuesToAnswerFor(String group, String topic) {
     gate.checkOpen();
@@ -45,14 +48,18 @@ public record ReadSide(
     return found == null ? 0 : Math.max(found.readQueues(), found.writeQueues());
   }
 
-  /** The filter of a subscription; everything without one. */
+  /**
+   * Returns the subscription's filter, or a filter that matches all messages if there is no subscription.
+   */
   MessageFilter filter(String topic, Optional<Subscription> subscription) {
     return filters.of(
         subscription.orElseGet(
             () -> new Subscription(topic, Subscription.TAG, Subscription.ALL, 0)));
   }
 
-  /** Attempts after the first before a message of the group goes to the dead letters. */
+  /**
+   * Returns the number of retries after the first attempt before a message of the group becomes a dead letter.
+   */
   int maxRetries(String group) {
     return checks.groups().maxRetries(group);
   }
@@ -70,7 +77,9 @@ public record ReadSide(
     return background.time();
   }
 
-  /** The monotonic clock, which nobody puts back. */
+  /**
+   * Returns the time of the monotonic clock, which never goes backward.
+   */
   long steadyMs() {
     return time().steadyMs();
   }

@@ -5,11 +5,10 @@ import io.escrowmq.spi.storage.MessageBatch;
 import java.util.List;
 
 /**
- * What a request got from one queue.
- *
- * @param sources what backs the messages; to be closed by whoever has them last
- * @param rest how many messages more the group could get there
- * @param unfinished nothing was found because looking took too long: look again
+ * The result of a request in one queue.
+ * @param sources the batches that back the messages; the last owner must close them
+ * @param rest the number of further messages available to the group in the queue
+ * @param unfinished whether the scan ended early without finding a message, so that it should be repeated
  */
 record Taken(List<Message> messages, List<MessageBatch> sources, long rest, boolean unfinished) {
 

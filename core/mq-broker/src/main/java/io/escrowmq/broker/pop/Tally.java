@@ -1,12 +1,12 @@
 package io.escrowmq.broker.pop;
 
-/** What one round did, counted once it is written. Not thread-safe. */
+/**
+ * The counts of one round, which are added to the counters once the round is written. Not thread-safe.
+ */
 final class Tally {
 
   /**
-   * True if messages were handed out in order, or somebody was told anything else: that must be as
-   * safe as the store makes it. What was only handed out may be forgotten in a power cut, and is
-   * handed out again.
+   * True if the round delivered ordered messages or confirms any other operation to a client, such as an acknowledgement. Such a round is written with the store's configured durability. Plain deliveries may be lost in a power failure, in which case the messages are delivered again.
    */
   boolean promised;
 

@@ -1,19 +1,5 @@
 /**
- * POP: consumption without owning queues. A group has a cursor per queue and, for every message
- * handed out and not yet acknowledged, a lease with an end and a generation; both are rows of the
- * store ({@link io.escrowmq.broker.pop.PopRows}), written in one batch per round of a queue, before
- * anybody is answered.
- *
- * <p>A message that comes back stays where it is: it is read again from its queue and carries the
- * number of its attempt. Apache RocketMQ copies it to a retry topic of its own instead, which its
- * clients support but do not need: they take topic and queue of a message from the message and the
- * answer. Without copies a redelivery costs one row, nothing is stored twice, the message keeps its
- * id and its order, and the dead letter is the only second copy there ever is, written in the batch
- * that ends the lease.
- *
- * <p>{@link io.escrowmq.broker.pop.InFlight} is the state of one queue and group, without I/O;
- * {@link io.escrowmq.broker.pop.PopQueue} owns one, serialises what happens to it and writes it;
- * {@link io.escrowmq.broker.pop.Popping} is the door.
+ * POP: consumption without queue ownership. A group has a cursor per queue and, for every delivered but unacknowledged message, a lease with an expiry and a generation. Both are table rows ({@link io.escrowmq.broker.pop.PopRows}), written in one batch per round of a queue before any response is sent. <p>A message that is redelivered stays in place: it is read again from its queue and carries its attempt number. Apache RocketMQ instead copies it to a separate retry topic, which its clients support but do not require, because they take a message's topic and queue from the message and the response. Without copies, a redelivery costs one row, nothing is stored twice, and the message keeps its id and its order. The only second copy is the dead letter, which is written in the batch that ends the lease. <p>{@link io.escrowmq.broker.pop.InFlight} is the state of one queue and group, without I/O. {@link io.escrowmq.broker.pop.PopQueue} owns one such state, serializes the operations on it and writes it. {@link io.escrowmq.broker.pop.Popping} is the entry point.
  */
 @NullMarked
 package io.escrowmq.broker.pop;

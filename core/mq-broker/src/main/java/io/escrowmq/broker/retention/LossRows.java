@@ -7,10 +7,7 @@ import io.escrowmq.spi.storage.TableRow;
 import java.nio.ByteBuffer;
 
 /**
- * What was deleted unread: table {@code unread-deleted}, key {@code group@topic}, where the group
- * is empty if nobody reads the topic; value: the number of messages, and when the first and the
- * last of them were deleted in milliseconds since the epoch, each int64. Neither groups nor topics
- * can have the separator in their names. Stateless.
+ * Encodes the records of messages that were deleted unread, in the table {@code unread-deleted}. The key is {@code group@topic}, with an empty group if the topic has no readers. The value is three int64 numbers: the message count, and the times of the first and last deletion in milliseconds since the epoch. Group and topic names cannot contain the separator. Stateless.
  */
 final class LossRows {
 

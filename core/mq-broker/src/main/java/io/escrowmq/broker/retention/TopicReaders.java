@@ -16,9 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Which groups read topics, and how far they are. A group reads a topic if it has an offset there
- * or a member that subscribes to it; where it has no offset, it has read nothing. How far members
- * are that get every message (broadcasting) is known to them alone. One look.
+ * A snapshot of the groups that read each topic, and of their offsets. A group reads a topic if it has an offset there or a member that subscribes to it. A group without an offset in a queue counts as having read nothing there. The offsets of broadcasting members are known only to those members.
  */
 final class TopicReaders {
 
@@ -28,7 +26,9 @@ final class TopicReaders {
 
   private TopicReaders() {}
 
-  /** Looks at these topics now; blocks. */
+  /**
+   * Takes a snapshot for the given topics. Blocks.
+   */
   static TopicReaders of(Set<String> topics, Groups.Registry registry, OffsetTable offsets) {
     TopicReaders readers = new TopicReaders();
     Map<String, Map<QueueId, Long>> all = offsets.all();
@@ -56,17 +56,23 @@ final class TopicReaders {
     return readers;
   }
 
-  /** How far each group is that reads the topic; queues where it has no offset are absent. */
+  /**
+   * Returns the offsets of each group that reads the topic. Queues in which a group has no offset are absent.
+   */
   Map<String, Map<QueueId, Long>> of(String topic) {
     return byTopic.getOrDefault(topic, Map.of());
   }
 
-  /** True if somebody reads the topic and nobody here knows how far. */
+  /**
+   * Whether the topic has a broadcasting consumer, whose offsets the broker does not know.
+   */
   boolean isBroadcast(String topic) {
     return broadcast.contains(topic);
   }
 
-  /** The offset up to which all have read; empty if nobody reads there, or if that is unknown. */
+  /**
+   * Returns the offset up to which all groups have read, or empty if the queue has no readers or the offset is unknown.
+   */
   OptionalLong readUntil(QueueId queue) {
     if (isBroadcast(queue.topic())) {
       return OptionalLong.empty();

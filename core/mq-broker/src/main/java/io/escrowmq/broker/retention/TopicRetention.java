@@ -17,13 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Forgets messages of topics that keep them for less time than the store does. A topic cannot keep
- * them for longer: the store knows no topics. Blocks.
+ * Deletes expired messages of topics whose retention is shorter than the store's. A topic's retention cannot be longer, because the store deletes without regard to topics. Blocks.
  */
 public record TopicRetention(
     Storage storage, Topics topics, RetentionClock clock, QueueReaders readers) {
 
-  /** One round. */
+  /**
+   * Runs one retention pass.
+   */
   public void run() {
     for (TopicConfig topic : topics.list()) {
       Optional<Duration> kept = TopicAttributes.reserveTime(topic);

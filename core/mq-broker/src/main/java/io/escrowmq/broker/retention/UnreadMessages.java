@@ -36,8 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps unread messages from the retention, as far as an operator wants that, and writes down which
- * it deletes all the same. Thread-safe; blocks.
+ * Protects unread messages from retention as far as the settings require, and records the unread messages that are deleted nevertheless. Thread-safe; blocks.
  */
 public record UnreadMessages(
     Storage storage,
@@ -54,7 +53,9 @@ public record UnreadMessages(
   private static final Logger LOG = LoggerFactory.getLogger(UnreadMessages.class);
   private static final Duration TOLD_FOR = Duration.ofDays(7);
 
-  /** What is older than this part of its longest age is deleted soon. */
+  /**
+   * A message counts as at risk once it reaches this percentage of its maximum age. The same percentage applies to the store's maximum size.
+   */
   private static final int SOON_PERCENT = 75;
 
   @Override
@@ -84,7 +85,9 @@ public record UnreadMessages(
     return read;
   }
 
-  /** Reads the rows of all sessions, unless there is no queue. */
+  /**
+   * Reads the rows of all device sessions, unless the set of queues is empty.
+   */
   private Map<QueueId, Long> readByDevices(Set<QueueId> queues) {
     return queues.isEmpty() ? Map.of() : readByDevices.apply(queues);
   }
@@ -97,7 +100,7 @@ public record UnreadMessages(
   @Override
   public synchronized void forgotten(Map<QueueId, QueueBounds> messages) {
     TopicReaders readers = readersOf(messages.keySet());
-    // A session that has missed messages is reported when it returns.
+    // A device session that has missed messages is reported when it reconnects.
     Set<QueueId> ofDevices =
         readByDevices(
                 messages.keySet().stream()
@@ -125,7 +128,9 @@ public record UnreadMessages(
     }
   }
 
-  /** True if the topic has records about messages, which go with them, and not messages. */
+  /**
+   * Whether the topic holds records about messages, which expire together with those messages, rather than application messages.
+   */
   private boolean isInternal(String topic) {
     return topics.isSystemName(topic) || topic.equals(TopicNames.TRACE);
   }
@@ -157,11 +162,11 @@ public record UnreadMessages(
     for (Unread sum : sums.values()) {
       batch.add(LossRows.put(sum, nowMs));
       LOG.warn(
-          "the retention has deleted {} messages of topic {} that {}",
+          "retention has deleted {} messages of topic {} that {}",
           sum.messages(),
           sum.topic(),
           sum.consumerGroup().isEmpty()
-              ? "nobody had read"
+              ? "no consumer had read"
               : "group " + sum.consumerGroup() + " had not read");
     }
     Failures.await(storage.write(batch.build()));
@@ -174,7 +179,9 @@ public record UnreadMessages(
         .map(LossRows::decode);
   }
 
-  /** Forgets what was written down long ago. */
+  /**
+   * Deletes loss records that are older than {@link #TOLD_FOR}.
+   */
   public synchronized void tidy() {
     long beforeMs = clock.storedBefore(TOLD_FOR);
     LargeChange.write(
@@ -219,8 +226,8 @@ public record UnreadMessages(
   }
 
   /**
-   * @param tooLarge true if the store nears its longest size
-   * @param beforeMs what was stored before nears its longest age
+   * @param tooLarge whether the store is approaching its maximum size
+   * @param beforeMs messages stored before this time are approaching their maximum age
    */
   private record Soon(boolean tooLarge, long beforeMs) {}
 

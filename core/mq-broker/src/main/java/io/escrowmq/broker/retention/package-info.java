@@ -1,7 +1,5 @@
 /**
- * What the retention does to messages that were not read: it learns here who has read what, and
- * here it is written down what went unread. Start at {@link
- * io.escrowmq.broker.retention.UnreadMessages}.
+ * Retention of unread messages: tells retention how far consumers have read, and records the messages that were deleted unread. Start at {@link io.escrowmq.broker.retention.UnreadMessages}.
  */
 @NullMarked
 package io.escrowmq.broker.retention;

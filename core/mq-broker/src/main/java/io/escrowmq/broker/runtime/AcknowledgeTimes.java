@@ -6,8 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * How long messages took from their arrival until they were stored as safely as their senders are
- * told.
+ * A histogram of the time from a message's arrival until it is stored with the durability that is acknowledged to its sender.
  */
 public final class AcknowledgeTimes extends Histogram {
   private final TimeSource time;
@@ -17,7 +16,9 @@ public final class AcknowledgeTimes extends Histogram {
     this.time = time;
   }
 
-  /** From 50 µs to 10 s, six to a decade: a percentile is right to a fifth or so. */
+  /**
+   * Returns bucket bounds from 50 µs to 10 s, six per decade, which makes percentiles accurate to about 20%.
+   */
   private static long[] upperBoundsUs() {
     long[] steps = {10, 15, 20, 30, 50, 70};
     return LongStream.iterate(1, decade -> decade <= 1_000_000, decade -> decade * 10)
@@ -26,12 +27,16 @@ public final class AcknowledgeTimes extends Histogram {
         .toArray();
   }
 
-  /** A message has arrived; the result is for {@link #acknowledged}. */
+  /**
+   * Returns the arrival time of a message, to be passed to {@link #acknowledged}.
+   */
   public long arrived() {
     return time.nanos();
   }
 
-  /** It is stored. */
+  /**
+   * Records that the message has been stored.
+   */
   public void acknowledged(long arrived) {
     add(TimeUnit.NANOSECONDS.toMicros(time.nanos() - arrived));
   }

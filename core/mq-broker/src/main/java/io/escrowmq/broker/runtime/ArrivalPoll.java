@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for arrivals in queues that somebody waits for, now and then: for engines that do not
- * announce them. One turn at a time.
+ * Periodically polls the watched queues for new messages, for engines that do not send append notifications. Only one poll runs at a time.
  */
 public final class ArrivalPoll implements Runnable, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ArrivalPoll.class);
@@ -44,7 +43,7 @@ public final class ArrivalPoll implements Runnable, AutoCloseable {
     try {
       look();
     } catch (RuntimeException e) {
-      Failures.sayAgain(LOG, "looking for arrivals", e);
+      Failures.sayAgain(LOG, "polling for new messages", e);
     } finally {
       background.blockingAfter(PERIOD_MS, this);
     }
@@ -54,7 +53,7 @@ public final class ArrivalPoll implements Runnable, AutoCloseable {
     for (QueueId queue : waitedFor.get()) {
       long end = log.bounds(queue).max();
       Long before = ends.put(queue, end);
-      // The first look may be later than what it should have seen: that counts as news, once.
+      // The first poll of a queue may have missed an append, so it always notifies the listener.
       if (before == null || before < end) {
         listener.accept(queue);
       }

@@ -5,11 +5,10 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.concurrent.Executor;
 
 /**
- * Time and threads, as the features use them.
- *
+ * The clock and threads that the broker's features use.
  * @param time the only clock
- * @param scheduler for what must happen later; its tasks never block
- * @param workers for what may block; a virtual thread per task
+ * @param scheduler runs delayed tasks, which must not block
+ * @param workers runs tasks that may block, each on its own virtual thread
  */
 public record Background(TimeSource time, Scheduler scheduler, Executor workers) {
 

@@ -15,24 +15,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that the wall clock was put back: while the server runs by the monotonic clock, and over
- * a restart by the store, whose time never goes back. Its listener hears of each step on a thread
- * that may block. A clock that leaps ahead would make all messages old for an engine that knows no
- * better; it may be wrong, so that for a while nothing may be deleted there. Thread-safe.
+ * Detects backward steps of the wall clock: at run time by comparison with the monotonic clock, and across a restart by comparison with the store's time, which never decreases. The listener receives each step on a thread that may block. A forward jump would make all messages look expired to an engine without its own retention clock. Because the new time may be wrong, retention on such an engine is suspended for a while. Thread-safe.
  */
 public final class ClockWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
   private static final long LOOK_MS = 1_000;
 
-  /** Less is not worth a walk through everything that waits. */
+  /**
+   * Smaller steps do not justify a scan of all pending holds.
+   */
   private static final long SMALLEST_STEP_MS = 1_000;
 
   private static final Duration LEAP = Duration.ofMinutes(10);
   private static final Duration LEAP_BACK = Duration.ofMinutes(1);
   private static final Duration DOUBT = Duration.ofMinutes(15);
 
-  /** Written at each start: the answer says how far the store's time is. */
+  /**
+   * A row is written to this table at each start, because the receipt reports the store's current time.
+   */
   private static final String TABLE = "clock";
 
   private static final Bytes STARTED = Bytes.utf8("started");
@@ -56,20 +57,24 @@ public final class ClockWatch implements AutoCloseable {
     this.evenSinceMs = wallMs;
   }
 
-  /** Compares with the store once, and with the monotonic clock from now on. */
+  /**
+   * Compares the wall clock with the store's time once, and with the monotonic clock periodically from then on.
+   */
   public void start(Storage storage) {
     background.workers().execute(() -> compareWith(storage));
     lookLater();
   }
 
-  /** False while messages may look old only because the clock is wrong. */
+  /**
+   * Returns false while messages may appear old only because the clock is wrong.
+   */
   public synchronized boolean tellsAges() {
     look();
     return background.time().nanos() - doubtedUntilNanos >= 0;
   }
 
   /**
-   * The wall time of the broker's start or of the clock's last leap: earlier times tell nothing.
+   * Returns the wall time of the broker's start or of the last large clock jump. Earlier times are not comparable with the current time.
    */
   public synchronized long servingSinceMs() {
     look();
@@ -107,8 +112,7 @@ public final class ClockWatch implements AutoCloseable {
       doubtedUntilNanos = nowNanos + DOUBT.toNanos();
       evenSinceMs = nowMs;
       LOG.warn(
-          "the clock leapt ahead by {} s: what waits for its time comes earlier. Put it right if it"
-              + " is wrong",
+          "the clock jumped ahead by {} s: delayed messages and timers become due earlier." + " Correct the clock if it is wrong",
           TimeUnit.MILLISECONDS.toSeconds(-backMs));
     }
     if (backMs > LEAP_BACK.toMillis()) {
@@ -130,7 +134,7 @@ public final class ClockWatch implements AutoCloseable {
               .storeTimeMs();
     } catch (StorageException | BrokerException e) {
       LOG.warn(
-          "whether the clock was put back while the server was down is unknown: {}",
+          "cannot determine whether the clock was put back while the server was down: {}",
           e.getMessage());
       return;
     }
@@ -141,7 +145,7 @@ public final class ClockWatch implements AutoCloseable {
 
   private void tell(ClockStep step) {
     LOG.warn(
-        "the clock was put back by {} s: what waits for its time is planned anew",
+        "the clock was put back by {} s: delayed messages and timers are rescheduled",
         TimeUnit.MILLISECONDS.toSeconds(step.backMs()));
     background.workers().execute(() -> listener.accept(step));
   }

@@ -4,7 +4,9 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the broker counts. Thread-safe. */
+/**
+ * The broker's counters. Thread-safe.
+ */
 public final class Counters {
   private static final long[] DECISION_BOUNDS_MS = {
     5, 10, 25, 50, 100, 250,
@@ -16,20 +18,26 @@ public final class Counters {
   public final LongAdder releasedDelayed = new LongAdder();
   public final LongAdder recalled = new LongAdder();
 
-  /** Messages that were sent again, and not stored again. */
+  /**
+   * Duplicate sends that were detected and not stored again.
+   */
   public final LongAdder repeated = new LongAdder();
 
   public final LongAdder retried = new LongAdder();
   public final LongAdder deadLettered = new LongAdder();
 
-  /** What the retention deleted before it was read. */
+  /**
+   * Messages that retention deleted before they were read.
+   */
   public final LongAdder deletedUnread = new LongAdder();
 
   final LongAdder overloaded = new LongAdder();
   public final LongAdder backgroundErrors = new LongAdder();
   public final FlowMeters flow;
 
-  /** How long transactions were open until they were decided. */
+  /**
+   * The time from the start of each transaction to its decision.
+   */
   public final Histogram decisionTimes =
       new Histogram("transaction-decision-ms", DECISION_BOUNDS_MS);
 
@@ -37,7 +45,9 @@ public final class Counters {
     this.flow = new FlowMeters(time);
   }
 
-  /** Messages were accepted for a topic and stored or held. */
+  /**
+   * Records that messages for a topic were accepted and stored or held.
+   */
   public void sent(String topic, long messages, long bytes) {
     flow.sent(topic, messages, bytes);
   }

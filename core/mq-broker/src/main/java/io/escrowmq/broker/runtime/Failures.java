@@ -11,14 +11,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns every failure into what the door promises: a {@link BrokerException}. */
+/**
+ * Translates any failure into a {@link BrokerException}, as the broker's service interfaces require.
+ */
 public final class Failures {
 
   private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
   private Failures() {}
 
-  /** The refusal that tells a client about this failure. */
+  /**
+   * Returns the exception that reports this failure to a client.
+   */
   public static BrokerException of(Throwable failure) {
     Throwable cause = bare(failure);
     return switch (cause) {
@@ -37,7 +41,9 @@ public final class Failures {
     return cause;
   }
 
-  /** Runs a blocking call of the door. */
+  /**
+   * Runs a blocking service call and translates its failures.
+   */
   public static <T> T translate(Supplier<T> call) {
     try {
       return call.get();
@@ -48,7 +54,9 @@ public final class Failures {
     }
   }
 
-  /** Runs a blocking call of the door that has no result. */
+  /**
+   * Runs a blocking service call that has no result, and translates its failures.
+   */
   public static void run(Runnable call) {
     boolean _ =
         translate(() -> {
@@ -58,9 +66,8 @@ public final class Failures {
   }
 
   /**
-   * Runs a blocking call of the door whose parameters may be impossible.
-   *
-   * @param remedy where to find out what is possible
+   * Runs a blocking service call, and reports an {@link IllegalArgumentException} as an invalid parameter.
+   * @param remedy tells the client where to find the valid values
    */
   public static <T> T translate(Supplier<T> call, String remedy) {
     return translate(() -> {
@@ -73,7 +80,9 @@ public final class Failures {
     });
   }
 
-  /** Runs a non-blocking call of the door; whatever it throws fails the stage. */
+  /**
+   * Runs a non-blocking service call. Any exception that the call throws fails the returned stage.
+   */
   public static <T> CompletionStage<T> translateStage(Supplier<CompletionStage<T>> call) {
     try {
       return call.get();
@@ -82,7 +91,9 @@ public final class Failures {
     }
   }
 
-  /** The same stage, failing with a bare {@link BrokerException}. */
+  /**
+   * Returns an equivalent stage that fails with an unwrapped {@link BrokerException}.
+   */
   public static <T> CompletionStage<T> unwrapped(CompletionStage<T> stage) {
     CompletableFuture<T> result = new CompletableFuture<>();
     stage.whenComplete((value, failure) -> {
@@ -96,8 +107,7 @@ public final class Failures {
   }
 
   /**
-   * Waits for a write on a thread that may block. One that is interrupted waits no longer: the
-   * write may happen or not.
+   * Waits for a write, on a thread that may block. An interrupt ends the wait, and the write may or may not take effect.
    */
   public static <T> T await(CompletionStage<T> stage) {
     try {
@@ -108,22 +118,20 @@ public final class Failures {
       Thread.currentThread().interrupt();
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
-          "the broker ended before the store had answered; the write may have happened",
-          "Ask the broker that serves now whether it did, or write again.");
+          "the broker stopped before the store responded; the write may have happened",
+          "Check the outcome with the broker that is serving now, or retry the write.");
     }
   }
 
   /**
-   * Says that something failed in the background and is tried again. A store that is gone, as when
-   * another server takes a shard over, says so in a line; everything else needs its stack trace.
-   *
-   * @param what that failed
+   * Logs that a background task failed and will be retried. A closed or fenced store, as when another server takes over a shard, is logged in one line; any other failure is logged with its stack trace.
+   * @param what a description of the task
    */
   public static void sayAgain(Logger log, String what, RuntimeException failure) {
     Throwable refusal = bare(failure);
     Throwable cause = refusal instanceof BrokerException ? refusal.getCause() : refusal;
     if (cause instanceof StorageException.Fenced || cause instanceof StorageException.Closed) {
-      log.info("{} waits: {}", what, cause.getMessage());
+      log.info("{} is paused: {}", what, cause.getMessage());
     } else {
       log.warn("{} failed: {}; trying again", what, failure.getMessage(), failure);
     }
@@ -149,7 +157,7 @@ public final class Failures {
     return new BrokerException(
         ErrorCode.INTERNAL,
         "unexpected failure: " + bug,
-        "This is a defect of the server: see its log, and report it.",
+        "This is a bug in the server: check the server's log, and report it.",
         bug);
   }
 }

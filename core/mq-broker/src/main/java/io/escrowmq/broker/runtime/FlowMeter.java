@@ -5,10 +5,14 @@ import io.escrowmq.spi.protocol.Flow.Window;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts one stream of messages, and remembers where the counts were. Thread-safe. */
+/**
+ * Counts one stream of messages and keeps periodic samples of the counts. Thread-safe.
+ */
 final class FlowMeter {
 
-  /** Samples come every 10 s; of these the hour keeps each 60th, the day each 360th. */
+  /**
+   * Samples are taken every 10 s. The hour window keeps every 60th sample, and the day window every 360th.
+   */
   private static final int TICKS_PER_MINUTE_SAMPLE = 1;
 
   private static final int TICKS_PER_HOUR_SAMPLE = 60;
@@ -31,7 +35,7 @@ final class FlowMeter {
   }
 
   /**
-   * @param tick number of this sample; 0 for the first of this meter
+   * @param tick the sample's sequence number; 0 for this meter's first sample
    */
   synchronized void sample(long tick, long nowNanos) {
     long m = messages.sum();
@@ -48,7 +52,9 @@ final class FlowMeter {
         minute.until(nowNanos, m, b), hour.until(nowNanos, m, b), day.until(nowNanos, m, b));
   }
 
-  /** The newest samples of one kind, in a ring. */
+  /**
+   * A ring buffer of the newest samples of one window.
+   */
   private static final class Past {
     private final int everyTicks;
     private final long[] atNanos;

@@ -9,12 +9,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of all topics and groups. A stream that was silent for a day is forgotten; while there
- * are {@link #MOST} streams, new ones are not counted. Thread-safe.
+ * The traffic meters of all topics and groups. A stream that has been idle for a day is removed. While there are {@link #MOST} streams, new streams are not counted. Thread-safe.
  */
 public final class FlowMeters implements Flow {
 
-  /** A meter takes about 1 KB. */
+  /**
+   * The maximum number of meters. Each takes about 1 KB.
+   */
   public static final int MOST = 20_000;
 
   private record Stream(Kind kind, String topic, String group) {}
@@ -70,7 +71,9 @@ public final class FlowMeters implements Flow {
         : meters.computeIfAbsent(stream, _ -> new FlowMeter(time.nanos()));
   }
 
-  /** Notes where the counts are; to be called every {@link Rates#SAMPLE_MS}. */
+  /**
+   * Samples all meters. Must be called every {@link Rates#SAMPLE_MS}.
+   */
   public synchronized void sample() {
     tick++;
     long nowNanos = time.nanos();

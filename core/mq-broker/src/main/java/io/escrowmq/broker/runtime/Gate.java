@@ -9,8 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Admission: whether the broker serves at all, and how many message bytes may be on their way into
- * the store. Never waits. Thread-safe.
+ * Controls whether the broker serves requests, and limits the message bytes in flight to the store. Never blocks. Thread-safe.
  */
 public final class Gate {
 
@@ -26,7 +25,9 @@ public final class Gate {
     this.counters = counters;
   }
 
-  /** Refuses if the broker is shutting down or may not serve now. */
+  /**
+   * Rejects the request if the broker is shutting down or may not serve at the moment.
+   */
   public void checkOpen() {
     if (!open) {
       throw new BrokerException(
@@ -37,20 +38,25 @@ public final class Gate {
     if (!mayServe.getAsBoolean()) {
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
-          "this server's lease of the broker's data has run out; another server may have it",
-          "Send again after fetching the route: it names the server that has the lease.");
+          "this server's lease on the broker's data has expired; another server may hold it",
+          "Fetch the route, which names the server that holds the lease, and send again.");
     }
   }
 
-  /** Serves only while this says so; asked by every request, so it must be quick. */
+  /**
+   * Serves only while the condition is true. Every request evaluates the condition, so it must be fast.
+   */
   public void serveWhile(BooleanSupplier condition) {
     mayServe = condition;
   }
 
-  /** Takes room for a message; {@link #leave} gives it back. */
+  /**
+   * Reserves capacity for a message. {@link #leave} releases it.
+   */
   public void enter(long bytes) {
     long before = inFlightBytes.getAndAdd(bytes);
-    // One message always fits: a limit below the size of a message must not stop everything.
+    // A single message is always admitted, so that a limit below the message size cannot block all
+    // sends.
     if (before > 0 && before + bytes > maxInFlightBytes) {
       inFlightBytes.addAndGet(-bytes);
       counters.overloaded.increment();
@@ -61,7 +67,9 @@ public final class Gate {
     }
   }
 
-  /** Runs a request without weight that the broker must finish before it stops. */
+  /**
+   * Runs a request that reserves no bytes but that the broker must finish before it stops.
+   */
   public <T> CompletionStage<T> during(Supplier<CompletionStage<T>> request) {
     requests.incrementAndGet();
     CompletionStage<T> stage;
@@ -94,7 +102,9 @@ public final class Gate {
     return inFlightBytes.get();
   }
 
-  /** True while something accepted is not finished. */
+  /**
+   * Whether any accepted request is still in progress.
+   */
   public boolean busy() {
     return inFlightBytes.get() > 0 || requests.get() > 0;
   }

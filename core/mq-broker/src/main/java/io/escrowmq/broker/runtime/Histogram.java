@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How long something took, each time since the start of the process. Thread-safe. */
+/**
+ * A histogram of durations, cumulative since the start of the process. Thread-safe.
+ */
 public class Histogram {
   private final String name;
   private final long[] upperBounds;
@@ -14,8 +16,8 @@ public class Histogram {
   private final LongAdder sum = new LongAdder();
 
   /**
-   * @param name of its figures, with the unit at the end
-   * @param upperBounds inclusive and rising, of the buckets but the last, which has none
+   * @param name the prefix of the statistics' names, ending in the unit
+   * @param upperBounds the inclusive upper bounds, ascending, of all buckets except the last, which is unbounded
    */
   Histogram(String name, long... upperBounds) {
     this.name = name;
@@ -30,7 +32,9 @@ public class Histogram {
     sum.add(took);
   }
 
-  /** One figure for each bucket, which add up over shards like all figures. */
+  /**
+   * Adds one value per bucket. Like all statistics, these can be summed across shards.
+   */
   public void addTo(Map<String, Long> statistics) {
     for (int i = 0; i < counts.length; i++) {
       String bound = i < upperBounds.length ? Long.toString(upperBounds[i]) : "inf";

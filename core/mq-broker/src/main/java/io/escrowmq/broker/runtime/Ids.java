@@ -11,13 +11,19 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Makes identities that nothing else has. Thread-safe. */
+/**
+ * Generates unique ids. Thread-safe.
+ */
 public final class Ids {
 
-  /** Copies that handles can name have small numbers: no handle finds a retry. */
+  /**
+   * Distinguishes retries from the small copy numbers that recall handles refer to, so that no handle matches a retry.
+   */
   private static final int RETRY_MARK = 1 << 30;
 
-  /** The same for messages that were sent with a key. */
+  /**
+   * Likewise distinguishes messages that were sent with an idempotency key.
+   */
   private static final int KEY_MARK = 1 << 29;
 
   private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
@@ -28,7 +34,9 @@ public final class Ids {
   private final String baseDigits;
   private final AtomicLong counter;
 
-  /** Apart from the counter: used for every other message, that would reach every other queue. */
+  /**
+   * Separate from the id counter: if that advanced twice per message, round-robin would reach only every second queue.
+   */
   private final AtomicLong turns = new AtomicLong();
 
   public Ids(Randomness random) {
@@ -38,46 +46,49 @@ public final class Ids {
     this.counter = new AtomicLong(seed.getLong());
   }
 
-  /** A hold id that never repeats: 64 random bits of this run and a counter. */
+  /**
+   * Returns a hold id that never repeats, built from 64 random bits of this incarnation and a counter.
+   */
   public HoldId fresh() {
     return new HoldId(scatter(counter.getAndIncrement()), base);
   }
 
-  /** A unique key for a message whose client gave none: 32 upper-case hexadecimal digits. */
+  /**
+   * Returns a unique key for a message whose client supplied none: 32 upper-case hexadecimal digits.
+   */
   public String uniqueKey() {
     return baseDigits.concat(UPPER_HEX.toHexDigits(counter.getAndIncrement()));
   }
 
   /**
-   * The hold id of a delayed message, from what its recall handle says.
-   *
-   * @param copy 0 for the first message of that key and time, then 1, ...
+   * Returns the hold id of a delayed message, derived from the fields of its recall handle.
+   * @param copy 0 for the first message with that key and time, then 1, 2 and so on
    */
   public static HoldId ofDelayed(String topic, String uniqueKey, long deliverAtMs, int copy) {
     return hashed(topic, uniqueKey, deliverAtMs, copy);
   }
 
   /**
-   * The hold id of a message's next attempt, so that it is found from the message.
-   *
-   * @param retryTopic of the group that failed at it
-   * @param position address of the message that the group had
-   * @param copy 0 for the first time that the group gave it back, then 1, ...
+   * Returns the hold id of a message's next retry, so that the retry can be found from the message.
+   * @param retryTopic the retry topic of the group that failed to consume the message
+   * @param position the position of the message that the group received
+   * @param copy 0 for the first time that the group sent the message back, then 1, 2 and so on
    */
   public static HoldId ofRetry(String retryTopic, long position, int copy) {
     return hashed(retryTopic, "", position, RETRY_MARK | copy);
   }
 
   /**
-   * The hold id of a message that was sent with a key.
-   *
-   * @param later whether it has a delivery time
+   * Returns the hold id of a message that was sent with an idempotency key.
+   * @param later whether the message has a delivery time
    */
   public static HoldId ofKey(SendKey key, boolean later) {
     return hashed(key.owner(), key.text(), key.number(), KEY_MARK | (later ? 1 : 0));
   }
 
-  /** The unique key of such a message, unless its sender gave it one. */
+  /**
+   * Returns the unique key for a message with an idempotency key, used unless its sender supplied a unique key.
+   */
   public static String uniqueKeyOf(HoldId id) {
     return id.toString().toUpperCase(Locale.ROOT);
   }
@@ -91,23 +102,27 @@ public final class Ids {
     digest.update(
         ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(number).putInt(copy).flip());
     ByteBuffer hash = ByteBuffer.wrap(digest.digest());
-    // The sign bit keeps these ids apart from those of transactions, which have none.
+    // The sign bit distinguishes these ids from transaction ids, in which it is never set.
     return new HoldId(hash.getLong() | Long.MIN_VALUE, hash.getLong());
   }
 
-  /** Where a counter of this run begins, so that it does not repeat what another run counted. */
+  /**
+   * Returns a random starting value for a counter, so that the counter does not repeat the values of another incarnation.
+   */
   public int firstNumber() {
     return (int) (base >>> Integer.SIZE);
   }
 
-  /** Whose turn it is, out of so many: queues, members. */
+  /**
+   * Returns the next round-robin index below the given count, for example of queues or members.
+   */
   public int turn(int outOf) {
     return (int) Math.floorMod(turns.getAndIncrement(), (long) outOf);
   }
 
   private static long scatter(long value) {
     long mixed = value * GOLDEN_GAMMA;
-    // As above: never equal to the id of a transaction.
+    // As above, the sign bit prevents a collision with a transaction id.
     return (mixed ^ (mixed >>> 32)) | Long.MIN_VALUE;
   }
 

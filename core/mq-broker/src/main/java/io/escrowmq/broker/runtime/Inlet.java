@@ -8,14 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The way of messages into the store: admission before, translation of failures after. */
+/**
+ * Writes messages to the store, with admission control before the write and failure translation after it.
+ */
 public record Inlet(Storage storage, Gate gate, AcknowledgeTimes times) {
 
   /**
    * Writes the batch. Does not block.
-   *
-   * @param bytes what the batch weighs for admission
-   * @param then makes the answer; runs on an engine thread
+   * @param bytes the size that the batch counts for in admission control
+   * @param then converts the receipt into the result; runs on an engine thread
    */
   public <T> CompletableFuture<T> write(
       WriteBatch batch, long bytes, Function<WriteReceipt, T> then) {

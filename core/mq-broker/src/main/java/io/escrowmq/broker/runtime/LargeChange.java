@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes that may be more than one batch takes: each batch happens whole, one after the other. If
- * one fails, those before it stay, so the last mutation should be the one that ends the matter.
+ * Writes a list of mutations that may exceed the size of one batch. The batches are written one after another, each atomically. If one fails, the earlier batches remain, so the last mutation should be the one that completes the change.
  */
 public final class LargeChange {
 
   private LargeChange() {}
 
-  /** Writes them in order; blocks. Nothing happens if there are none. */
+  /**
+   * Writes the mutations in order. Blocks. Does nothing if the list is empty.
+   */
   public static void write(Storage storage, List<Mutation> mutations) {
     for (int from = 0; from < mutations.size(); from += WriteBatch.MAX_MUTATIONS) {
       int to = Math.min(mutations.size(), from + WriteBatch.MAX_MUTATIONS);

@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** How fast the counters rise, from a sample every 10 s. Thread-safe. */
+/**
+ * Computes the rates of the counters from samples taken every 10 s. Thread-safe.
+ */
 public final class Rates {
 
   public static final long SAMPLE_MS = 10_000;

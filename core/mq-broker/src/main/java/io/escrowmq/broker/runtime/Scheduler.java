@@ -2,18 +2,20 @@ package io.escrowmq.broker.runtime;
 
 import io.escrowmq.spi.storage.Registration;
 
-/** Runs something later. Thread-safe. */
+/**
+ * Runs tasks after a delay. Thread-safe.
+ */
 public interface Scheduler extends AutoCloseable {
 
   /**
-   * Runs the task once after the delay, unless the registration is closed before. Tasks share one
-   * thread: they must not block.
-   *
-   * @param delayMs milliseconds; 0 or less for as soon as possible
+   * Runs the task once after the delay, unless the registration is closed first. Tasks share one thread and must not block.
+   * @param delayMs the delay in milliseconds; 0 or less runs the task as soon as possible
    */
   Registration after(long delayMs, Runnable task);
 
-  /** Ends its threads; what is planned does not happen any more. */
+  /**
+   * Stops the scheduler's threads. Pending tasks do not run.
+   */
   @Override
   default void close() {}
 }

@@ -42,7 +42,7 @@ public final class ThreadScheduler implements Scheduler {
     try {
       task.run();
     } catch (RuntimeException e) {
-      LOG.error("a timed task failed; the timer goes on", e);
+      LOG.error("a scheduled task failed; the scheduler continues", e);
     }
   }
 }

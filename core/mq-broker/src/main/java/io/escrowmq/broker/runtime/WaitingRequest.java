@@ -7,8 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A request that may wait for messages: it is answered now, when something arrives, or when its
- * time is over. Whoever wins {@link #claim} works on it.
+ * A long-polling request, which completes immediately, when a message arrives, or at its deadline. Only the thread that wins {@link #claim} may process it.
  */
 public abstract class WaitingRequest<A> {
   private static final long NANOS_PER_MS = 1_000_000;
@@ -27,22 +26,30 @@ public abstract class WaitingRequest<A> {
     return answer;
   }
 
-  /** How much longer it may wait; 0 or less if its time is over. */
+  /**
+   * Returns the time remaining until the deadline, which is 0 or less once the deadline has passed.
+   */
   public final long leftNanos(TimeSource time) {
     return deadlineNanos - time.nanos();
   }
 
-  /** Lets others claim it. */
+  /**
+   * Makes the request available to {@link #claim}.
+   */
   public final void park() {
     parked.set(true);
   }
 
-  /** True for the one caller that may work on it now. */
+  /**
+   * Returns true to exactly one caller, which may then process the request.
+   */
   public final boolean claim() {
     return parked.compareAndSet(true, false);
   }
 
-  /** Plans what happens when its time is over, unless that is planned already. */
+  /**
+   * Schedules the action for the deadline, unless an action is already scheduled.
+   */
   public final void setAlarm(Background background, Runnable timeOver) {
     if (!alarmSet) {
       alarmSet = true;
@@ -51,7 +58,9 @@ public abstract class WaitingRequest<A> {
     }
   }
 
-  /** Ends it; false if it has an answer already. */
+  /**
+   * Completes the request. Returns false if it was already completed.
+   */
   protected final boolean end(A result) {
     alarm.close();
     return answer.complete(result);

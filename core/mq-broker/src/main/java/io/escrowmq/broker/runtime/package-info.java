@@ -1,6 +1,5 @@
 /**
- * What every feature stands on: time and threads, admission, counters, and failures in the words of
- * the door.
+ * Infrastructure for all features: time and threads, admission control, counters, and the translation of failures into broker exceptions.
  */
 @NullMarked
 package io.escrowmq.broker.runtime;

@@ -23,24 +23,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns that are written together, with how far the engine has read: so each happens once, whatever
- * dies. For one thread.
+ * Saga state transitions that are written in one batch together with the engine's read offset, so that each takes effect exactly once, even after a crash. Used by one thread.
  */
 final class SagaBatch implements Payloads {
   private static final Logger LOG = LoggerFactory.getLogger(SagaBatch.class);
 
-  /** One more turn adds 100 mutations and 14 MiB at most. */
+  /**
+   * The size at which a batch counts as full. One more transition adds at most 100 mutations and 14 MiB.
+   */
   private static final int ENOUGH_MUTATIONS = 2_000;
 
   private static final int ENOUGH_BYTES = 1 << 20;
 
-  /** A saga's row and its two lines in the list. */
+  /**
+   * The saga's row, and the deletion and insertion of its list entry.
+   */
   private static final int MUTATIONS_OF_A_SAGA = 3;
 
   private static final int MOST_SAGAS = 256;
 
   /**
-   * Of all its turns: a clock that is put back must not take back what a timer was found due by.
+   * The time used for all transitions of the batch, so that a backward clock step cannot undo the time at which a timer was found to be due.
    */
   final long nowMs;
 
@@ -55,7 +58,9 @@ final class SagaBatch implements Payloads {
   private long offset;
   private long bytes;
 
-  /** A saga, and where it is listed in the store; nowhere if it is new. */
+  /**
+   * A saga, and its current list entry in the store. A new saga has no entry.
+   */
   private static final class Touched {
     private final Saga saga;
     private final @Nullable SagaStatus status;
@@ -78,7 +83,9 @@ final class SagaBatch implements Payloads {
     counts.putAll(figures.progress.counts());
   }
 
-  /** As the turns so far have left it. */
+  /**
+   * Returns the saga as modified by the batch's transitions so far.
+   */
   Optional<Saga> saga(String id) {
     if (!sagas.containsKey(id)) {
       cache.take(id).ifPresent(saga -> sagas.put(id, new Touched(saga, false)));
@@ -144,7 +151,9 @@ final class SagaBatch implements Payloads {
     });
   }
 
-  /** Deletes all that is kept of a saga which has ended. */
+  /**
+   * Deletes all rows of a saga that has ended.
+   */
   void forget(SagaStatus status, SagaTables.Dated line) {
     cache
         .take(line.id())
@@ -156,12 +165,16 @@ final class SagaBatch implements Payloads {
     counts.merge(status, -1L, Long::sum);
   }
 
-  /** Events before this offset are dealt with. */
+  /**
+   * Marks the events before this offset as processed.
+   */
   void readUntil(long nextOffset) {
     offset = nextOffset;
   }
 
-  /** Runs once the batch is durable. */
+  /**
+   * Registers a task to run once the batch is durable.
+   */
   void afterwards(Runnable task) {
     afterwards.add(task);
   }
@@ -173,8 +186,7 @@ final class SagaBatch implements Payloads {
   }
 
   /**
-   * Writes it, and waits. It is durable whatever the store's setting is: a service must not act on
-   * a command that a power cut takes back.
+   * Writes the batch and waits. The write is durable regardless of the store's setting, because a service must not act on a command that a power failure could undo.
    */
   void write() {
     sagas.values().stream().filter(it -> it.changed).forEach(this::put);

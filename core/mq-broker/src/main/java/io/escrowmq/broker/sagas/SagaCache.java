@@ -7,15 +7,16 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * What was written last: an answer mostly comes soon after its command, and then needs no read. For
- * one thread at a time.
+ * Caches recently written sagas and payloads. A reply usually arrives soon after its command and then needs no store read. Used by one thread at a time.
  */
 final class SagaCache implements Payloads {
   private static final int MOST_SAGAS = 2_000;
   private static final int MOST_PAYLOADS = 8_000;
   private static final int LONGEST_PAYLOAD = 1_024;
 
-  /** Of the row of a saga; those with a long history are read again. */
+  /**
+   * The maximum row size of a cached saga. Sagas with a long history are read from the store again.
+   */
   private static final int LARGEST_SAGA_BYTES = 4_096;
 
   private final SagaTables tables;
@@ -26,7 +27,9 @@ final class SagaCache implements Payloads {
     this.tables = tables;
   }
 
-  /** For a turn, which changes it: it is here again once that is written. */
+  /**
+   * Removes and returns the saga for a transition, which modifies it. The saga is cached again once the change is written.
+   */
   Optional<Saga> take(String id) {
     return Optional.ofNullable(sagas.remove(id)).or(() -> tables.saga(id));
   }
@@ -43,7 +46,7 @@ final class SagaCache implements Payloads {
   }
 
   void written(String key, String payload) {
-    payloads.remove(key); // that of an earlier saga with this name and key
+    payloads.remove(key); // the payload of an earlier saga with the same name and key
     if (payload.length() <= LONGEST_PAYLOAD) {
       keep(payloads, key, payload, MOST_PAYLOADS);
     }

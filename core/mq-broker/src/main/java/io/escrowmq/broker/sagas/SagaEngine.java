@@ -41,12 +41,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only reader of {@link SagaDesk#TOPIC}, and the only writer of sagas: one batch at a time. It
- * keeps nothing that the store does not have, so a start costs one row however many sagas are open;
- * and it rests until the first saga comes. Thread-safe.
+ * Executes sagas. The engine is the only reader of {@link SagaDesk#TOPIC} and the only writer of saga rows, and writes one batch at a time. All of its state is also in the store, so startup reads one row regardless of the number of open sagas. The engine is idle until the first saga arrives. Thread-safe.
  */
 public final class SagaEngine implements AutoCloseable {
-  /** How long a saga is kept after its end. */
+  /**
+   * How long a saga is retained after it ends.
+   */
   public static final Duration KEPT = Duration.ofDays(7);
 
   private static final Logger LOG = LoggerFactory.getLogger(SagaEngine.class);
@@ -60,21 +60,29 @@ public final class SagaEngine implements AutoCloseable {
   private final SagaCache cache;
   private final SagaFigures figures = new SagaFigures();
 
-  /** Of whoever makes a batch. Fair: operators must not wait until no event is left. */
+  /**
+   * Held while a batch is built and written. The lock is fair, so that operators need not wait until all events are processed.
+   */
   private final ReentrantLock writing = new ReentrantLock(true);
 
-  /** Calls of {@link #wake} that no run has dealt with; a run is under way if there are any. */
+  /**
+   * The number of {@link #wake} calls that have not been handled. A run is in progress while it is positive.
+   */
   private final AtomicInteger wakes = new AtomicInteger();
 
   private final AtomicBoolean looking = new AtomicBoolean();
 
-  /** Null until memory is known to agree with the store, and again after a failure. */
+  /**
+   * Null until the in-memory state is known to match the store, and again after a failure.
+   */
   private @Nullable String secret;
 
   private volatile boolean troubled;
   private volatile boolean closed;
 
-  /** What the engine works with. */
+  /**
+   * The components that the engine uses.
+   */
   public record World(
       Storage storage,
       Background background,
@@ -90,14 +98,16 @@ public final class SagaEngine implements AutoCloseable {
     this.cache = new SagaCache(tables);
   }
 
-  /** Goes on where the store is; blocks for one row. */
+  /**
+   * Resumes from the progress in the store. Blocks to read one row.
+   */
   public void start() {
     if (isUsed()) {
       figures.progress = tables.progress();
       keepLooking();
     } else if (!world.mail().topics().isOfSagas(SagaDesk.TOPIC)) {
       LOG.warn(
-          "no saga runs here as long as an application has a topic called {}: move it to another name, and delete it",
+          "sagas are disabled because an application topic is named {}: move its messages" + " to another topic, and delete it",
           SagaDesk.TOPIC);
     }
   }
@@ -107,12 +117,16 @@ public final class SagaEngine implements AutoCloseable {
     return topics.find(SagaDesk.TOPIC) != null && topics.isOfSagas(SagaDesk.TOPIC);
   }
 
-  /** The queue of which it wants to hear, for stores that have to be asked. */
+  /**
+   * Returns the queue to watch for new messages, for stores that must be polled.
+   */
   public Set<QueueId> waitedFor() {
     return isUsed() ? Set.of(SagaTables.EVENTS) : Set.of();
   }
 
-  /** A queue has new messages. Never blocks. */
+  /**
+   * Called when a queue has new messages. Never blocks.
+   */
   public void appended(QueueId queue) {
     if (queue.equals(SagaTables.EVENTS) && isUsed()) {
       keepLooking();
@@ -122,7 +136,9 @@ public final class SagaEngine implements AutoCloseable {
     }
   }
 
-  /** The offset of the next event that the engine of a store will read; blocks. */
+  /**
+   * Returns the offset of the next event that the store's saga engine will read. Blocks.
+   */
   public static long readUntil(Tables tables) {
     return new SagaTables(tables).progress().offset();
   }
@@ -172,22 +188,21 @@ public final class SagaEngine implements AutoCloseable {
       }
       if (troubled) {
         troubled = false;
-        wakes.incrementAndGet(); // for what came meanwhile, and woke nobody
-        LOG.info("sagas go on");
+        wakes.incrementAndGet(); // for events that arrived during the failure and did not wake the engine
+        LOG.info("saga processing has resumed");
       }
     } catch (RuntimeException e) {
       world.counters().backgroundErrors.increment();
       if (!troubled && !closed) {
-        Failures.sayAgain(LOG, "playing sagas", e);
+        Failures.sayAgain(LOG, "processing sagas", e);
       }
       troubled = true;
     }
   }
 
   /**
-   * Has a batch filled and writes it, unless the filling says false; blocks.
-   *
-   * @throws BrokerException if it is not known to be written
+   * Lets the callback fill a batch, and writes the batch unless the callback returns false. Blocks.
+   * @throws BrokerException if the batch is not known to have been written
    */
   boolean write(Predicate<SagaBatch> filling) {
     lock();
@@ -218,20 +233,22 @@ public final class SagaEngine implements AutoCloseable {
       if (!writing.tryLock(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new BrokerException(
             ErrorCode.STORE_UNAVAILABLE,
-            "sagas have waited for the store for " + PATIENCE.toSeconds() + " s; nothing was done",
-            "Look at the store's health, and ask again.");
+            "the saga engine has been waiting for the store for " + PATIENCE.toSeconds() + " s; nothing was done",
+            "Check the store's health, and try again.");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
-          "the broker ends; nothing was done",
-          "Ask the broker that serves now.",
+          "the broker is stopping; nothing was done",
+          "Send the request to the broker that is serving now.",
           e);
     }
   }
 
-  /** A batch whose outcome is unknown may still be on its way. */
+  /**
+   * Reloads the state after a write barrier, because a batch with an unknown outcome may still be in flight.
+   */
   private void load() {
     var _ = Failures.await(world.storage().write(SagaTables.barrier()));
     cache.clear();
@@ -240,8 +257,7 @@ public final class SagaEngine implements AutoCloseable {
   }
 
   /**
-   * Timers and events in the order of their times: an answer that has waited counts before a later
-   * time limit.
+   * Processes timers and events in time order, so that a queued reply takes effect before a later timeout.
    */
   private boolean fill(SagaBatch batch) {
     long from = figures.progress.offset();
@@ -282,7 +298,7 @@ public final class SagaEngine implements AutoCloseable {
     batch.afterwards(() -> {
       figures.setAside.add(to - from);
       LOG.error(
-          "the retention has deleted {} starts of sagas or answers before they were read. Commands are sent again; starts are lost",
+          "retention has deleted {} saga starts or step replies before they were read." + " Commands are sent again; starts are lost",
           to - from);
     });
   }
@@ -310,7 +326,8 @@ public final class SagaEngine implements AutoCloseable {
   private void begin(SagaBatch batch, Message message, Event.Start start) {
     String ofStore = Objects.requireNonNull(secret);
     String id = Digests.sagaId(ofStore, start.saga(), start.key());
-    // The same if a restored store reads the start again, so that services know their steps.
+    // Deterministic, so that services recognize their steps if a restored store processes the start
+    // again.
     String own =
         Digests.of(
             ofStore, id, message.uniqueKey().orElse(""), Long.toString(message.bornTimeMs()));
@@ -326,7 +343,7 @@ public final class SagaEngine implements AutoCloseable {
     batch.afterwards(() -> {
       figures.setAside.increment();
       long count = figures.setAside.sum();
-      if (count <= ROWS_AT_ONCE || Long.bitCount(count) == 1) { // a flood must not fill the log
+      if (count <= ROWS_AT_ONCE || Long.bitCount(count) == 1) { // a flood of such messages must not fill the log
         LOG.warn(
             "the message at offset {} of topic {} has no effect: {}",
             offset,
@@ -359,7 +376,9 @@ public final class SagaEngine implements AutoCloseable {
     return fired;
   }
 
-  /** Deletes the sagas that ended before; blocks. */
+  /**
+   * Deletes the sagas that ended before the given time. Blocks.
+   */
   public void forget(long beforeMs) {
     for (SagaStatus status : List.of(SagaStatus.COMPLETE, SagaStatus.UNDONE)) {
       Optional<Bytes> after =
@@ -378,13 +397,15 @@ public final class SagaEngine implements AutoCloseable {
     }
   }
 
-  /** Adds the figures; those that the store does not give are left out. */
+  /**
+   * Adds the saga statistics, omitting those that the store fails to provide.
+   */
   public void addTo(Map<String, Long> statistics) {
     figures.addTo(statistics);
     try {
       figures.addWaiting(statistics, world.storage(), isUsed(), nowMs());
     } catch (StorageException e) {
-      // The store's health tells why.
+      // The store's health check reports the cause.
       world.counters().backgroundErrors.increment();
     }
   }

@@ -14,7 +14,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How far the engine is, and what is counted of sagas. Thread-safe. */
+/**
+ * The saga engine's progress and counters. Thread-safe.
+ */
 final class SagaFigures {
   private static final Logger LOG = LoggerFactory.getLogger(SagaFigures.class);
 
@@ -23,7 +25,9 @@ final class SagaFigures {
   final LongAdder setAside = new LongAdder();
   volatile SagaTables.Progress progress = SagaTables.Progress.NONE;
 
-  /** No timer is earlier. Written by whoever makes a batch. */
+  /**
+   * A lower bound on the time of the next timer. Written by the thread that builds a batch.
+   */
   volatile long nextTimerMs;
 
   private final LongAdder started = new LongAdder();
@@ -31,12 +35,13 @@ final class SagaFigures {
   private final LongAdder undone = new LongAdder();
 
   /**
-   * No running saga began before. A look from the list's beginning would pass all rows that were
-   * deleted there.
+   * A lower bound on the start time of running sagas. A scan from the beginning of the list would have to skip all deleted rows.
    */
   private final AtomicLong runningFromMs = new AtomicLong();
 
-  /** A saga is stored with another status. */
+  /**
+   * Called when a saga has been stored with a new status.
+   */
   void became(Saga saga, boolean isNew) {
     if (isNew) {
       started.increment();
@@ -46,7 +51,7 @@ final class SagaFigures {
       case UNDONE -> undone.increment();
       case PARKED ->
           LOG.warn(
-              "saga {} is parked: a step had no good answer for 72 hours. '{}' says which",
+              "saga {} is parked: a step has had no successful reply for 72 hours. '{}'" + " shows which step",
               saga.id(),
               OwnCommand.in("./mq saga show " + saga.id()));
       case RUNNING -> runningFromMs.accumulateAndGet(saga.listedAtMs(), Math::min);
@@ -54,7 +59,9 @@ final class SagaFigures {
     }
   }
 
-  /** From memory. */
+  /**
+   * Adds the statistics that are kept in memory.
+   */
   void addTo(Map<String, Long> statistics) {
     SagaTables.Progress now = progress;
     statistics.put("sagas-running", now.count(SagaStatus.RUNNING));
@@ -69,7 +76,9 @@ final class SagaFigures {
     statistics.put("sagas-events-set-aside-total", setAside.sum());
   }
 
-  /** Reads the store, if it has sagas. */
+  /**
+   * Adds the age and backlog statistics. Reads the store if it has sagas.
+   */
   void addWaiting(Map<String, Long> statistics, Storage storage, boolean used, long nowMs) {
     SagaTables.Progress now = progress;
     long oldestMs = nowMs;

@@ -16,13 +16,15 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.nio.ByteBuffer;
 
-/** Makes messages of what sagas send. Thread-safe. */
+/**
+ * Encodes the messages that sagas send. Thread-safe.
+ */
 public record SagaMail(
     Topics topics, Encoder encoder, MessageAdmission admission, TimeSource time) {
   private static final String PRODUCER_GROUP = "escrowmq-sagas";
 
   /**
-   * Blocks if its topic has to be created: a saga that was let in must not stop for want of one.
+   * Blocks if the topic has to be created, because an accepted saga must not stall on a missing topic.
    */
   Mutation.Append append(Letters.Letter letter) {
     String text =

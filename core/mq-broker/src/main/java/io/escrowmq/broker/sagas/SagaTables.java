@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The rows of sagas ({@code docs/formats/sagas.md}). Thread-safe; blocks. */
+/**
+ * Reads and encodes the rows of sagas ({@code docs/formats/sagas.md}). Thread-safe; blocks.
+ */
 record SagaTables(Tables tables) implements Payloads {
   static final QueueId EVENTS = new QueueId(SagaDesk.TOPIC, 0);
   static final String SAGAS = "saga";
@@ -34,10 +36,9 @@ record SagaTables(Tables tables) implements Payloads {
   private static final int TIME_DIGITS = 16;
 
   /**
-   * How far the engine is.
-   *
-   * @param offset of the next event
-   * @param counts of the sagas that are kept
+   * The engine's progress.
+   * @param offset the offset of the next event
+   * @param counts the number of stored sagas, by status
    */
   record Progress(long offset, Map<SagaStatus, Long> counts) {
     static final Progress NONE = new Progress(0, Map.of());
@@ -47,10 +48,14 @@ record SagaTables(Tables tables) implements Payloads {
     }
   }
 
-  /** A saga at a time: a timer, or a line of the list. */
+  /**
+   * A timer or a list entry: a saga id with a time.
+   */
   record Dated(long atMs, String id, Bytes key) {}
 
-  /** Of the store: ids and tokens are made of it. */
+  /**
+   * Returns the store's secret, from which saga ids and tokens are derived.
+   */
   String secret() {
     return HexFormat.of().formatHex(ServerSecret.derived(tables, "sagas").orElseThrow());
   }
@@ -90,7 +95,9 @@ record SagaTables(Tables tables) implements Payloads {
     return new Mutation.Put(ENGINE, PROGRESS, Bytes.wrap(out.toArray()));
   }
 
-  /** Changes nothing. Once it has its receipt, no earlier write can still happen. */
+  /**
+   * Returns a batch that changes nothing. Once its receipt arrives, no earlier write can still take effect.
+   */
   static WriteBatch barrier() {
     return WriteBatch.of(new Mutation.Delete(ENGINE, Bytes.utf8("nothing")));
   }
@@ -99,14 +106,18 @@ record SagaTables(Tables tables) implements Payloads {
     return Bytes.utf8(HexFormat.of().toHexDigits(atMs) + id);
   }
 
-  /** In the order of their times, from this one on. */
+  /**
+   * Returns the timers from the given time on, in time order.
+   */
   List<Dated> timers(long fromMs, int limit) {
     return tables.scan(TIMERS, Bytes.EMPTY, Optional.of(timerKey(fromMs, "")), limit).stream()
         .map(row -> dated(row, 0, false))
         .toList();
   }
 
-  /** Open sagas sort oldest first, ended ones newest first. */
+  /**
+   * Returns the key of a list entry. Open sagas sort oldest first, and ended sagas newest first.
+   */
   static Bytes listKey(SagaStatus status, long atMs, String id) {
     return Bytes.utf8(
         prefix(status)

@@ -28,16 +28,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Operators read sagas from the store, and change them between two batches of the engine.
- *
- * @param fourEyes the same rule as for transactions
+ * Serves operators' saga requests. Reads sagas from the store, and applies changes between two batches of the engine.
+ * @param fourEyes the same approval rule as for transactions
  */
 public record StoredSagaDesk(
     SagaEngine engine, SagaEngine.World world, OperatorDecisions.FourEyes fourEyes)
     implements SagaDesk {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
 
-  /** For one page of a search. */
+  /**
+   * The maximum number of sagas examined for one page of a search.
+   */
   private static final int MOST_LOOKED_AT = 2_000;
 
   @Override
@@ -59,7 +60,7 @@ public record StoredSagaDesk(
               only.map(Saga::entry).filter(it -> isWanted(it, query)).stream().toList(),
               Optional.empty());
         },
-        "Begin anew without a cursor.");
+        "Start again without a cursor.");
   }
 
   private Page walk(Query query) {
@@ -68,7 +69,7 @@ public record StoredSagaDesk(
     int left = query.saga().isEmpty() && query.key().isEmpty() ? query.limit() : MOST_LOOKED_AT;
     for (SagaStatus status : statusesFrom(query)) {
       for (SagaTables.Dated line : tables().listed(status, after, left)) {
-        // One that has moved on since the list was read is told where it is listed then.
+        // A saga whose status has changed since the list was read is reported under its new status.
         tables()
             .saga(line.id())
             .map(Saga::entry)
@@ -92,7 +93,7 @@ public record StoredSagaDesk(
                 query.cursor().filter(it -> !it.startsWith(SagaTables.prefix(status))).isPresent())
             .toList();
     if (query.cursor().filter(it -> rest.isEmpty() || it.length() > Byte.MAX_VALUE).isPresent()) {
-      throw new IllegalArgumentException("the cursor is not one of this list");
+      throw new IllegalArgumentException("the cursor does not belong to this list");
     }
     return rest;
   }

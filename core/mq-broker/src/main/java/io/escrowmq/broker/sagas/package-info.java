@@ -1,6 +1,5 @@
 /**
- * Plays sagas on the store: reads starts and answers, and writes what their rules make of them.
- * Start with {@link io.escrowmq.broker.sagas.SagaEngine}.
+ * Executes sagas on the store: reads starts and replies, and writes the resulting state changes and messages. Start at {@link io.escrowmq.broker.sagas.SagaEngine}.
  */
 @NullMarked
 package io.escrowmq.broker.sagas;

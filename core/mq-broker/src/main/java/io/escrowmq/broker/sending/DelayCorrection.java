@@ -32,9 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets delayed messages and retries come earlier that were planned by a clock which was put back
- * since. When one was planned follows from its delivery time and its delay. A message that named
- * its delivery time itself keeps it. Thread-safe; blocks.
+ * Reschedules delayed messages and retries to an earlier time if the clock was set back after they were scheduled. The time of scheduling is derived from the delivery time and the delay. A message with an absolute delivery time keeps that time. Thread-safe; blocks.
  */
 public final class DelayCorrection {
 
@@ -64,7 +62,9 @@ public final class DelayCorrection {
     this.groups = groups;
   }
 
-  /** Goes through everything that waits, in the order in which it is due. */
+  /**
+   * Corrects all pending delayed messages, in order of delivery time.
+   */
   public void correct(ClockStep step) {
     last = step;
     long nowMs = background.time().nowMs();
@@ -84,7 +84,7 @@ public final class DelayCorrection {
     } catch (RuntimeException e) {
       if (!told) {
         LOG.warn(
-            "delayed messages may come late, as the clock was put back: {}; trying until it works",
+            "delayed messages may be delivered late because the clock was put back: {};" + " retrying until the correction succeeds",
             e.getMessage());
       }
       HoldEntry reached = after;
@@ -92,7 +92,9 @@ public final class DelayCorrection {
     }
   }
 
-  /** A transaction was committed whose message waits for a time that was set at its beginning. */
+  /**
+   * Called when a transaction commits a delayed message, whose delivery time was computed when the transaction began.
+   */
   public void committed(HoldId id) {
     ClockStep step = last;
     if (step != null) {

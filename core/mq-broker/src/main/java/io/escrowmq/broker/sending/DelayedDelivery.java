@@ -23,12 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Releases delayed messages when their time has come.
- *
- * <p>The store's wake-up order is the truth; in memory are only the holds of the next seconds (all
- * of those before {@code horizonMs}), so a million pending messages cost disk and not heap, and a
- * restart costs one page. A timer sleeps until the next one is due; nothing is polled. Releases are
- * idempotent, so a failed or repeated batch is simply written again. Thread-safe.
+ * Releases delayed messages at their delivery time. <p>The store's wake-up order is authoritative. Only the holds of the next few seconds (all those before {@code horizonMs}) are kept in memory, so a million pending messages cost disk space rather than heap, and a restart reads one page. A timer sleeps until the next hold is due; nothing is polled. Releases are idempotent, so a failed or repeated batch is simply written again. Thread-safe.
  */
 public final class DelayedDelivery implements AutoCloseable {
 
@@ -69,14 +64,18 @@ public final class DelayedDelivery implements AutoCloseable {
     this.counters = counters;
   }
 
-  /** Begins with what is due already. */
+  /**
+   * Starts by releasing the messages that are already due.
+   */
   public void start() {
     synchronized (lock) {
       armAt(background.time().nowMs());
     }
   }
 
-  /** A hold of kind DELAY was written. Cheap; never blocks. */
+  /**
+   * Called after a hold of kind DELAY has been written. Cheap; never blocks.
+   */
   public void expect(HoldId id, long wakeAtMs) {
     synchronized (lock) {
       if (wakeAtMs >= horizonMs) {
@@ -104,7 +103,7 @@ public final class DelayedDelivery implements AutoCloseable {
     if (closed) {
       return;
     }
-    // The clock may be put back meanwhile: who sleeps longer than this would sleep too long.
+    // Cap the sleep, because the clock may be set back in the meantime.
     long delayMs = Math.clamp(atMs - background.time().nowMs(), 0, HORIZON_MS / 2);
     alarmAtMs = atMs;
     alarmAfter(delayMs);
@@ -171,24 +170,26 @@ public final class DelayedDelivery implements AutoCloseable {
         return;
       }
       if (backOffMs > 0) {
-        LOG.info("delayed messages are delivered again");
+        LOG.info("delivery of delayed messages has resumed");
         backOffMs = 0;
       }
-      // With enough in memory the next load waits until some of it is delivered.
+      // If enough holds are in memory, the next load waits until some of them are delivered.
       long reloadAtMs =
           loaded.size() >= ENOUGH_LOADED ? Long.MAX_VALUE : horizonMs - HORIZON_MS / 2;
       armAt(loaded.isEmpty() ? reloadAtMs : Math.min(reloadAtMs, loaded.first().atMs()));
     }
   }
 
-  /** Moves the horizon on, so that everything due before it is in memory. */
+  /**
+   * Advances the horizon and loads all holds that are due before it.
+   */
   private void load(long nowMs) {
     long fromMs;
     long toMs = nowMs + HORIZON_MS;
     synchronized (lock) {
       boolean putBack = horizonMs - nowMs > HORIZON_MS;
       if (putBack) {
-        // These times are of a clock that was put back; the store has the right ones.
+        // The loaded times predate a backward clock step; the store has the corrected times.
         loaded.clear();
       }
       if (loaded.size() >= ENOUGH_LOADED) {
@@ -198,10 +199,11 @@ public final class DelayedDelivery implements AutoCloseable {
       if (!sweep && horizonMs - nowMs > HORIZON_MS / 2) {
         return;
       }
-      // A sweep also finds what was written without a word to us, for example just before a crash.
+      // A sweep also finds holds that were written without a call to expect(), for example just
+      // before a crash.
       fromMs = sweep ? Long.MIN_VALUE : horizonMs;
       sweptAtMs = sweep ? nowMs : sweptAtMs;
-      // Before reading: from here on expect() keeps what the pages below may miss.
+      // Set before reading, so that expect() keeps any hold that the pages read below may miss.
       horizonMs = toMs;
     }
     boolean complete = false;
@@ -279,8 +281,7 @@ public final class DelayedDelivery implements AutoCloseable {
     }
     if (first) {
       LOG.warn(
-          "delayed messages cannot be delivered: {}. They stay in the store; trying again until it"
-              + " works",
+          "delayed messages cannot be delivered: {}. They stay in the store, and delivery" + " is retried until it succeeds",
           e.getMessage());
     }
   }

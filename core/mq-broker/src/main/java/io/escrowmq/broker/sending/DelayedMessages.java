@@ -21,15 +21,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 
 /**
- * Puts messages into escrow until their delivery time, and takes them back. Non-blocking.
- *
- * <p>The hold's id follows from topic, unique key and delivery time, so that a recall handle finds
- * it. An application may send the same message object twice: the second copy gets the next id, and
- * a recall takes all of the first {@link #RECALLABLE_COPIES} copies back.
+ * Holds messages until their delivery time, and recalls them. Non-blocking. <p>The hold id is derived from the topic, unique key and delivery time, so that a recall handle can find the hold. An application may send the same message object twice; the second copy then gets the next id, and a recall discards all of the first {@link #RECALLABLE_COPIES} copies.
  */
 public final class DelayedMessages {
 
-  /** Copies of one message with one delivery time, or retries of one, that can be found. */
+  /**
+   * The number of copies of one message with the same delivery time, or of retries of one message, that have derivable hold ids.
+   */
   public static final int RECALLABLE_COPIES = 8;
 
   private final Inlet inlet;
@@ -58,22 +56,22 @@ public final class DelayedMessages {
   }
 
   /**
-   * Holds a message under an id that stands for it alone.
-   *
-   * @return completes with what was done, or with what is known of that id already
+   * Holds a message under an id that identifies only this message.
+   * @return completes with the outcome of the hold, or with the existing state of that id
    */
   CompletionStage<Outcome> holdOnce(HoldId id, Message message, long deliverAtMs) {
     return write(id, new Wanted(message.queueId(), message, deliverAtMs, Optional.empty()));
   }
 
-  /** A message to be held, and what is written with it. */
+  /**
+   * A message to hold, and the audit record to write with it.
+   */
   private record Wanted(
       QueueId queue, Message message, long deliverAtMs, Optional<Mutation> record) {}
 
   /**
-   * Holds the next attempt of a message.
-   *
-   * @param position address of the message that was given back: whoever follows it finds this one
+   * Holds the next retry of a message.
+   * @param position the position of the message that was sent back, from which a trace finds this retry
    */
   public CompletionStage<HoldId> holdForRetry(
       QueueId queue, Message message, long position, long deliverAtMs) {
@@ -83,7 +81,9 @@ public final class DelayedMessages {
         0);
   }
 
-  /** Takes a message back. Repeating it succeeds again. */
+  /**
+   * Recalls a delayed message. Idempotent.
+   */
   public CompletionStage<String> recall(RecallHandle handle) {
     WriteBatch.Builder batch = WriteBatch.builder();
     for (int copy = 0; copy < RECALLABLE_COPIES; copy++) {
@@ -122,7 +122,9 @@ public final class DelayedMessages {
                 : holdCopy(wanted, idOf, copy + 1));
   }
 
-  /** Whether it was held just now: else another message had that id. */
+  /**
+   * Whether this write created the hold. Otherwise another message already had the id.
+   */
   static boolean isFresh(Outcome held) {
     return held.result() == Outcome.Result.APPLIED;
   }
@@ -133,7 +135,7 @@ public final class DelayedMessages {
     batch.add(
         new Mutation.Hold(
             id, wanted.queue(), wanted.message(), HoldKind.DELAY, deliverAtMs, Bytes.EMPTY));
-    // The next copy writes the same row again.
+    // If the id is taken, the next copy writes the same row again.
     wanted.record().ifPresent(batch::add);
     return inlet.write(
         batch.build(),

@@ -15,8 +15,7 @@ import io.escrowmq.tx.requests.JointMessage;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The door of transactions of several messages: checks and encodes what is added to them, and
- * passes everything on. Non-blocking.
+ * The entry point of multi-message transactions. Validates and encodes the messages that are added, and forwards all requests to the coordinator. Non-blocking.
  */
 final class JointSending implements JointServices {
 

@@ -27,12 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stores messages under hold ids that follow from their keys, each once: the store remembers which
- * holds it released, also after a restart and on the next server. Non-blocking.
- *
- * <p>A message that is visible at once is held and released in one batch. One with a delivery time
- * is only held, and under an id of another kind: else a message without one, sent with the same
- * key, would release it early.
+ * Stores messages exactly once, under hold ids derived from their idempotency keys. The store remembers which holds it has released, even after a restart or failover. Non-blocking. <p>A message that is visible immediately is held and released in one batch. A message with a delivery time is only held, under a different kind of id; otherwise an undelayed message with the same key would release it early.
  */
 public final class KeyedMessages {
 
@@ -70,7 +65,8 @@ public final class KeyedMessages {
     AdmittedMessage admitted =
         admission.admit(request, topic, queue, SendOrigin.KEYED, () -> Ids.uniqueKeyOf(id));
     Message message = admitted.encode();
-    // A time that has passed meanwhile is no reason to look for the message under the other id.
+    // Hold the message even if its delivery time has passed, so that a retry looks for it under the
+    // same id.
     CompletionStage<SentOnce> storing =
         later
             ? hold(id, message, Math.max(background.time().nowMs(), admitted.deliverAtMs()))
@@ -89,7 +85,9 @@ public final class KeyedMessages {
     return sent;
   }
 
-  /** Stores a message that is visible at once. */
+  /**
+   * Stores a message that is visible immediately.
+   */
   private CompletionStage<SentOnce> append(HoldId id, Message message) {
     Mutation hold =
         new Mutation.Hold(
@@ -104,7 +102,9 @@ public final class KeyedMessages {
                 : compare(id, message));
   }
 
-  /** Stores a message that is visible from this time on. */
+  /**
+   * Stores a message that becomes visible at the given time.
+   */
   private CompletionStage<SentOnce> hold(HoldId id, Message message, long deliverAtMs) {
     return delayed
         .holdOnce(id, message, deliverAtMs)
@@ -116,7 +116,9 @@ public final class KeyedMessages {
     return CompletableFuture.completedStage(new SentOnce.Stored(receipt, false));
   }
 
-  /** The id is taken: finds out whether by this message. */
+  /**
+   * Determines whether an id that is already taken belongs to this same message.
+   */
   private CompletionStage<SentOnce> compare(HoldId id, Message again) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -130,7 +132,9 @@ public final class KeyedMessages {
         background.workers());
   }
 
-  /** What the application said counts, but for the delivery time, which may be "in a minute". */
+  /**
+   * Compares the content that the application supplied, except for the delivery time, which may have been relative.
+   */
   private static SentOnce answer(Message first, Message again, SendReceipt receipt) {
     return PlainMessage.of(first)
             .withDeliverAtMs(0)
@@ -144,7 +148,7 @@ public final class KeyedMessages {
     if (position >= 0) {
       return storage.log().at(position);
     }
-    // A copy of a store knows what was released, but not where that is by now.
+    // A copied store knows which holds were released, but not their current positions.
     MessageIndex.Query query =
         new MessageIndex.Query(
             again.topic(),
@@ -157,12 +161,16 @@ public final class KeyedMessages {
     return storage.index().find(query).messages().stream().findFirst();
   }
 
-  /** No address yet: a number that no message has, so that ids stay distinct. */
+  /**
+   * Returns the receipt of a held message. It has no position yet, so a number that no message has keeps the ids distinct.
+   */
   private static SendReceipt waiting(Message message, HoldId id) {
     return receipt(message, 0, id.low() >>> 1);
   }
 
-  /** The receipt of a message that was read from its queue. */
+  /**
+   * Returns the receipt of a message that was read from its queue.
+   */
   static SendReceipt receiptOf(Message visible) {
     return receipt(visible, visible.queueOffset(), visible.position());
   }

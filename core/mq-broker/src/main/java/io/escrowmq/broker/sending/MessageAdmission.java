@@ -102,9 +102,7 @@ public final class MessageAdmission {
   }
 
   /**
-   * The queue that the message goes to, if the topic takes it. Where that is left to the broker,
-   * messages with one sharding key go to one queue: the one that official producers choose, to whom
-   * the key is a text too.
+   * Returns the message's queue, or rejects the message if the topic does not accept it. If the request leaves the choice to the broker, messages with the same sharding key go to the same queue: the queue that official producers choose for a string key.
    */
   public QueueId queueFor(SendRequest request, TopicConfig topic) {
     Topics.requireWritable(topic);
@@ -190,7 +188,9 @@ public final class MessageAdmission {
     checkKind(topic, PLAIN, SendOrigin.CLIENT);
   }
 
-  /** Refuses a message of another kind than the topic takes, where that is wanted. */
+  /**
+   * Rejects a message whose type the topic does not accept, if type checking is enabled.
+   */
   private void checkKind(TopicConfig topic, PropertyScan scan, SendOrigin origin) {
     if (!settings.topics().checkMessageType()
         || (origin == SendOrigin.TRANSACTION && TopicAttributes.takesTransactions(topic))) {
@@ -200,20 +200,22 @@ public final class MessageAdmission {
     TopicAttributes.checkKind(topic, origin == SendOrigin.STREAM ? PLAIN : scan);
   }
 
-  /** Refuses what is larger than the limits, before anything is allocated for it. */
+  /**
+   * Rejects a message that exceeds the size limits, before any memory is allocated for it.
+   */
   void checkSize(SendRequest request) {
     int maxMessageBytes = settings.limits().maxMessageBytes();
     int bodyBytes = request.body().remaining();
     String propertiesText = request.propertiesText();
-    // The limit is for what the application sends. Compression makes random bytes a little longer:
-    // by 1/255 and some bytes at worst (LZ4; zlib and Zstandard need less).
+    // The limit applies to the body as the application supplied it. Compression expands random
+    // bytes slightly: by at most 1/255 plus a few bytes (LZ4; zlib and Zstandard need less).
     boolean compressed = (request.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0;
     int overhead = compressed ? maxMessageBytes / 255 + 64 : 0;
     if (bodyBytes > maxMessageBytes + overhead) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
           "the body has " + bodyBytes + " bytes, the limit is " + maxMessageBytes,
-          "Split it, or keep the payload elsewhere and send a reference.");
+          "Split the message, or store the payload elsewhere and send a reference.");
     }
     if (propertiesText.length() > MessageFormat.MAX_PROPERTIES_BYTES) {
       throw new BrokerException(

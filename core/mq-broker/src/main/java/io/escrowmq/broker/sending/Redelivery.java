@@ -35,9 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What happens to a message that a consumer could not handle: another attempt through the group's
- * retry topic after a delay, or the group's dead-letter topic (source of names and rules: Apache
- * RocketMQ 4.x/5.x, CONSUMER_SEND_MSG_BACK). Non-blocking.
+ * Handles a message that a consumer failed to process: schedules a delayed retry through the group's retry topic, or moves the message to the group's dead-letter topic (source of names and rules: Apache RocketMQ 4.x/5.x, CONSUMER_SEND_MSG_BACK). Non-blocking.
  */
 public final class Redelivery {
 
@@ -62,7 +60,9 @@ public final class Redelivery {
     this.groups = groups;
   }
 
-  /** What a redelivery needs. */
+  /**
+   * The components that redelivery uses.
+   */
   public record Parts(
       Topics topics,
       Inlet inlet,
@@ -71,7 +71,9 @@ public final class Redelivery {
       SendBacks sendBacks,
       Counters counters) {}
 
-  /** Schedules another attempt of a stored message, or moves a copy to the dead letters. */
+  /**
+   * Schedules a retry of a stored message, or appends a copy to the dead-letter topic.
+   */
   public CompletionStage<Void> sendBack(SendBackRequest request) {
     TopicNames.checkGroup(request.consumerGroup());
     CompletableFuture<Optional<Message>> original = new CompletableFuture<>();
@@ -98,7 +100,7 @@ public final class Redelivery {
   }
 
   /**
-   * The consumer sends the body itself when it is refused, so a wrong message is worse than none.
+   * Whether the message found is the one that the request refers to. After a rejection the consumer resends the body itself, so rejecting is safer than retrying the wrong message.
    */
   private static boolean isMeant(SendBackRequest request, Message found) {
     String id = request.messageId();
@@ -107,7 +109,9 @@ public final class Redelivery {
         || OffsetIds.of(found.storeHost(), found.position()).equals(id);
   }
 
-  /** Stores a message that its consumer sent to the retry topic for the last time. */
+  /**
+   * Stores as a dead letter a message that its consumer sent to the retry topic after the final attempt.
+   */
   public CompletionStage<SendReceipt> deadLetter(SendRequest request) {
     SendRequest owned = Encoder.owned(request);
     String topic = TopicNames.deadLetterOf(TopicNames.groupOf(request.topic()));
@@ -123,10 +127,8 @@ public final class Redelivery {
   }
 
   /**
-   * Makes a dead letter of the group out of a message that it got for the last time. The topic
-   * exists then; blocks if it has to be created.
-   *
-   * @param last the message, saying how often it was given back before the last attempt
+   * Builds the group's dead letter from a message after its final delivery. Ensures that the dead-letter topic exists, and blocks if it has to be created.
+   * @param last the message, whose reconsume count is the number of failures before the final attempt
    */
   public Mutation.Append deadLetterOf(String group, Message last) {
     String topic = TopicNames.deadLetterOf(group);
@@ -177,7 +179,8 @@ public final class Redelivery {
     Attempt failed = new Attempt(original.reconsumeTimes() + 1, nowMs);
     Message message = again(original, topic, AttemptHistory.add(told, failed));
     int size = message.size();
-    // Never at once, not even with levels configured away: a failing consumer would spin.
+    // Always hold the retry, even if the delay levels are configured to zero; otherwise a failing
+    // consumer would spin.
     long atMs =
         exactMs.isPresent()
             ? nowMs + Math.max(1, exactMs.getAsLong())
@@ -192,7 +195,9 @@ public final class Redelivery {
         });
   }
 
-  /** What the consumer wants in milliseconds, or the group's policy; empty for a level. */
+  /**
+   * Returns the delay in milliseconds that the consumer requested or the group's policy defines, or empty if a delay level applies.
+   */
   private OptionalLong exactDelayMs(SendBackRequest request, Message original) {
     if (request.delayLevel() >= DelayLevels.MILLISECONDS) {
       return OptionalLong.of(request.delayLevel());
@@ -233,8 +238,7 @@ public final class Redelivery {
   }
 
   /**
-   * Remembers where the message came from, unless an earlier attempt did. Rights depend on it, so
-   * what the sender of an ordinary message wrote there does not count.
+   * Records the message's origin, unless an earlier attempt did. Permission checks depend on the origin, so values set by the sender of an ordinary message are discarded.
    */
   private static String withOrigin(Message original) {
     String text = original.propertiesText();
@@ -272,7 +276,7 @@ public final class Redelivery {
   private static BrokerException notFound(SendBackRequest request) {
     return new BrokerException(
         ErrorCode.MESSAGE_NOT_FOUND,
-        "there is no message at address " + request.position() + " to give back",
-        "It was removed by the retention, it belongs to another server, or the store was moved.");
+        "there is no message at address " + request.position() + " to send back",
+        "The message was deleted by retention, it belongs to another server, or the store" + " was moved.");
   }
 }

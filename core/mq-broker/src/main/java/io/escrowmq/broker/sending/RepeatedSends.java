@@ -22,19 +22,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Recognises a message that its sender tries again. The tries of one message run one after the
- * other, and a later one looks into the store's index before it writes. Thread-safe, non-blocking.
- *
- * <p>The first try may be the last to arrive: a server that was paused reads the connection that
- * the sender gave up beside the new one. So later tries are remembered. Memory suffices for that,
- * because connections end with the broker.
+ * Detects a sender's retries of a message. The attempts for one message run sequentially, and a later attempt checks the store's index before it writes. Thread-safe, non-blocking. <p>The first attempt may arrive last, because a server that was paused reads the sender's abandoned connection alongside the new one. Later attempts are therefore remembered. Keeping them in memory is sufficient, because connections do not outlive the broker.
  */
 public final class RepeatedSends {
 
-  /** Later tries that are remembered; far more than senders have unanswered at a time. */
+  /**
+   * The maximum number of remembered retries, far more than senders have outstanding at a time.
+   */
   private static final int MOST_REMEMBERED = 65_536;
 
-  /** Copies with one unique key that are compared; senders that keep the rules have one. */
+  /**
+   * The maximum number of copies with the same unique key that are compared. Well-behaved senders produce only one.
+   */
   private static final int MOST_COMPARED = 16;
 
   private final Storage storage;
@@ -42,10 +41,14 @@ public final class RepeatedSends {
   private final Ids ids;
   private final Counters counters;
 
-  /** The end of each message's newest try. */
+  /**
+   * The completion of each message's newest attempt.
+   */
   private final Map<String, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
 
-  /** The oldest first. Guarded by itself. */
+  /**
+   * Oldest first. Guarded by its own monitor.
+   */
   private final Queue<Try> remembered = new ArrayDeque<>();
 
   private record Try(String uniqueKey, CompletableFuture<Void> end) {}
@@ -58,9 +61,8 @@ public final class RepeatedSends {
   }
 
   /**
-   * One try of a message that is visible at once.
-   *
-   * @param store stores it like any other message, and does not throw
+   * Handles one send attempt of a message that is visible immediately.
+   * @param store stores the message like any other; does not throw
    */
   CompletionStage<SendReceipt> send(
       SendRequest request,
@@ -98,8 +100,7 @@ public final class RepeatedSends {
   }
 
   /**
-   * A write that changes nothing. An earlier one that failed with an unknown outcome has happened
-   * when this one is answered, or never will.
+   * Writes a batch that changes nothing. When it completes, any earlier write that failed with an unknown outcome has either taken effect or never will.
    */
   private CompletionStage<?> settled() {
     return storage.write(WriteBatch.of(new Mutation.Discard(ids.fresh())));

@@ -19,12 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Passes answers of request-reply calls to the client that asked. An answer is worth something only
- * to a caller who still waits, so it is not stored. Non-blocking.
+ * Forwards the replies of request-reply calls to the requesting client. A reply is useful only to a caller that is still waiting, so it is not stored. Non-blocking.
  */
 public final class Replies {
 
-  /** When the server passed the answer on (source: Apache RocketMQ 4.6+). */
+  /**
+   * The time at which the server forwarded the reply (source: Apache RocketMQ 4.6+).
+   */
   private static final String PUSH_TIME = "PUSH_REPLY_TIME";
 
   private final Clients clients;
@@ -46,8 +47,8 @@ public final class Replies {
             .orElseThrow(() ->
                 new BrokerException(
                     ErrorCode.MESSAGE_ILLEGAL,
-                    "an answer without the property " + MessageProperties.REPLY_TO_CLIENT,
-                    "Build answers from the request message."));
+                    "the reply lacks the property " + MessageProperties.REPLY_TO_CLIENT,
+                    "Create replies from the request message."));
     ClientConnection connection =
         clients
             .find(asker)
@@ -60,7 +61,7 @@ public final class Replies {
             .plain(request, queue, MessageProperties.set(text, PUSH_TIME, "" + nowMs))
             .stamped(0, 0, nowMs);
     if (!connection.push(new ServerPush.Reply(request.producerGroup(), message))) {
-      throw notOnline(asker, "does not take answers now");
+      throw notOnline(asker, "cannot accept replies at the moment");
     }
     return CompletableFuture.completedFuture(
         new SendReceipt(
@@ -74,7 +75,7 @@ public final class Replies {
   private static BrokerException notOnline(String client, String why) {
     return new BrokerException(
         ErrorCode.CONSUMER_NOT_ONLINE,
-        "client " + client + ", which asked, " + why,
-        "The answer is lost; the asking client runs into its time-out.");
+        "client " + client + ", which sent the request, " + why,
+        "The reply is lost, and the requesting client will time out.");
   }
 }

@@ -12,15 +12,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Refuses at the door what the engine could not play, so that its sender hears of it before his own
- * commit. Never blocks.
+ * Rejects at send time the messages that the saga engine could not process, so that the sender gets the error before committing its own transaction. Never blocks.
  */
 public final class SagaChecks {
   private SagaChecks() {}
 
   /**
-   * The topics that a message to {@link SagaDesk#TOPIC} names as a start; refuses it if one of them
-   * takes no messages.
+   * Returns the topics that a start message to {@link SagaDesk#TOPIC} names. Rejects the message if one of them does not accept messages.
    */
   public static List<TopicConfig> targets(SendRequest request, Topics topics) {
     return read(request.body(), request.systemFlag()) instanceof Event.Start start
@@ -28,14 +26,16 @@ public final class SagaChecks {
         : List.of();
   }
 
-  /** What a body says; a {@link BrokerException} if it is neither a start nor an answer. */
+  /**
+   * Parses a message body. Throws a {@link BrokerException} if the body is neither a saga start nor a step reply.
+   */
   public static Event read(ByteBuffer body, int systemFlag) {
     try {
       return EventReader.read(body, systemFlag);
     } catch (IllegalArgumentException e) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
-          SagaDesk.TOPIC + " takes starts of sagas and answers of steps: " + e.getMessage(),
+          SagaDesk.TOPIC + " accepts only saga starts and step replies: " + e.getMessage(),
           "docs/formats/sagas.md has an example of each.",
           e);
     }

@@ -10,16 +10,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * What groups gave back lately. A message may have reached two members, and both give it back: with
- * an attempt for each, a message that always fails would double every time. So the first one
- * counts, and the other gets its answer. Thread-safe; never blocks.
+ * Remembers the messages that groups recently sent back. A message may have reached two members that both send it back; with a retry for each, a message that always fails would double on every attempt. Only the first send-back takes effect, and the second shares its result. Thread-safe; never blocks.
  */
 public final class SendBacks {
 
-  /** About 150 bytes each. */
+  /**
+   * The maximum number of entries. Each takes about 150 bytes.
+   */
   public static final int MOST = 50_000;
 
-  /** Clients take a message for failed after 15 minutes by themselves. */
+  /**
+   * How long an entry is kept. Clients themselves treat a message as failed after 15 minutes.
+   */
   public static final Duration REMEMBERED = Duration.ofMinutes(15);
 
   private record Message(String group, long position) {}
@@ -33,7 +35,9 @@ public final class SendBacks {
     this.time = time;
   }
 
-  /** Gives the message back, unless that is done or under way; one that fails counts as none. */
+  /**
+   * Sends the message back, unless a send-back has completed or is in progress. A failed send-back is not remembered.
+   */
   public CompletionStage<Void> once(
       String group, long position, Supplier<CompletionStage<Void>> giveBack) {
     Message message = new Message(group, position);
@@ -64,7 +68,9 @@ public final class SendBacks {
     return mine.answer();
   }
 
-  /** The group was moved: it gets messages again, and may give them back again. */
+  /**
+   * Called after the group's offsets were reset, because the group receives messages again and may send them back again.
+   */
   public void forget(String group) {
     synchronized (given) {
       given.keySet().removeIf(message -> message.group().equals(group));

@@ -44,9 +44,9 @@ public enum SendOrigin {
           new BrokerException(
               ErrorCode.INVALID_PARAMETER,
               "a transaction cannot add to the retry or dead-letter topic " + topic,
-              "Send to the topic itself.");
+              "Send to the original topic.");
       case CLIENT, DEVICE, INTAKE, STREAM, SAGA ->
-          illegal("the topic " + topic + " belongs to a group", "Name a topic of your own.");
+          illegal("the topic " + topic + " belongs to a consumer group", "Use an application topic.");
     };
   }
 
@@ -63,21 +63,21 @@ public enum SendOrigin {
   /** Returns the error for a half message, or for a delay that this origin does not support. */
   public BrokerException unsupportedKind() {
     return switch (this) {
-      case BATCH -> illegalBatch("a message of a batch can be neither delayed nor transactional");
+      case BATCH -> illegalBatch("a message in a batch can be neither delayed nor transactional");
       case KEYED -> unfit("a half message");
       case TRANSACTION ->
           new BrokerException(
               ErrorCode.INVALID_PARAMETER,
               "a message with TRAN_MSG=true is a transaction of its own",
-              "Add it without that property.");
+              "Add the message without that property.");
       case DEVICE ->
           illegal(
-              "a message of a device can be neither in a transaction, nor retained and delayed",
-              "Send it at its time, or without retaining it.");
+              "a device's message cannot be transactional, and cannot be both retained and" + " delayed",
+              "Send the message without a transaction, and either without a delay or" + " without retaining it.");
       case CLIENT, INTAKE, STREAM, SAGA ->
           illegal(
               "a message that was enqueued in a transaction cannot be a half message",
-              "Leave the property " + MessageProperties.TRANSACTION + " out.");
+              "Remove the property " + MessageProperties.TRANSACTION + " out.");
     };
   }
 
@@ -87,7 +87,7 @@ public enum SendOrigin {
 
   private static BrokerException unfit(String what) {
     return new BrokerException(
-        ErrorCode.INVALID_PARAMETER, what + " cannot have a key", "Send it without one.");
+        ErrorCode.INVALID_PARAMETER, what + " cannot have a key", "Send the message without a key.");
   }
 
   private static BrokerException illegal(String what, String remedy) {

@@ -40,16 +40,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The send path. It stays on the caller's thread, usually an event loop: check, scan the properties
- * once, encode, hand over to the store. What a message's topic and properties ask for decides where
- * it goes: a queue, escrow until a time, the transaction coordinator, or the dead letters.
+ * The send path. Runs on the caller's thread, usually an event loop: validates the message, scans its properties once, encodes it and submits it to the store. The topic and properties determine the destination: a queue, a hold until the delivery time, the transaction coordinator, or the dead-letter topic.
  */
 public final class Sending implements SendServices {
 
-  /** Of a message that may be repeated: those of official clients have 32 or 56 characters. */
+  /**
+   * The maximum unique key length of a retriable send. The keys of official clients have 32 or 56 characters.
+   */
   private static final int LONGEST_UNIQUE_KEY = 64;
 
-  /** Keeps unique keys apart from the keys that applications choose, whose numbers begin at 0. */
+  /**
+   * Distinguishes unique keys from the idempotency keys that applications choose, whose numbers start at 0.
+   */
   private static final int NUMBER_OF_UNIQUE_KEYS = -1;
 
   private final Parts parts;
@@ -64,7 +66,9 @@ public final class Sending implements SendServices {
     this.joint = new JointSending(joint, admission, parts.gate(), parts.counters());
   }
 
-  /** Where messages can go. */
+  /**
+   * The components of the send path.
+   */
   public record Parts(
       Gate gate,
       Topics topics,
@@ -100,7 +104,9 @@ public final class Sending implements SendServices {
     });
   }
 
-  /** With the unique key by which the record and the message find each other. */
+  /**
+   * Ensures that the request has a unique key, which links the audit record to the message.
+   */
   private SendRequest named(SendRequest request) {
     String text = request.propertiesText();
     if (MessageProperties.find(text, MessageProperties.UNIQUE_KEY).isPresent()) {
@@ -113,8 +119,7 @@ public final class Sending implements SendServices {
 
   /**
    * Sends a message.
-   *
-   * @param record what is written with it if an operator sends it
+   * @param record the audit record to write with the message if an operator sends it
    */
   private CompletionStage<SendReceipt> send(SendRequest request, Optional<Mutation> record) {
     return admission.withTopic(
@@ -140,13 +145,13 @@ public final class Sending implements SendServices {
       if (key == null || key.isEmpty() || key.length() > LONGEST_UNIQUE_KEY) {
         throw new BrokerException(
             ErrorCode.INVALID_PARAMETER,
-            "a message that may be repeated has no unique key, or too long a one",
-            "Give it the property UNIQ_KEY, of 1 to " + LONGEST_UNIQUE_KEY + " characters.");
+            "a retriable message has no unique key, or its unique key is too long",
+            "Set the property UNIQ_KEY to a value of 1 to " + LONGEST_UNIQUE_KEY + " characters.");
       }
       if (scan.wantsTransaction()) {
-        return send(request); // its handle follows from what it is, so it is held once anyway
+        return send(request); // the handle is derived from the message, so a retry is held only once anyway
       }
-      if (scan.wantsDelay()) { // not in the index while it waits
+      if (scan.wantsDelay()) { // a held message is not in the index
         return Failures.unwrapped(
             sendOnce(request, new SendKey("", key, NUMBER_OF_UNIQUE_KEYS))
                 .thenApply(SentOnce::receiptOrRefusal));
@@ -266,7 +271,8 @@ public final class Sending implements SendServices {
             .hold(queue, message, key, deliverAtMs, record)
             .thenApply(id -> {
               parts.counters().sent(queue.topic(), 1, size);
-              // No address yet: a number that no message has, so that ids stay distinct.
+              // A held message has no position yet, so use a number that no message has, to keep
+              // ids distinct.
               return new SendReceipt(
                   queue.queue(),
                   0,

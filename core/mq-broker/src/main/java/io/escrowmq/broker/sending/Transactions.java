@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Half messages and decisions about them, on their way to the coordinator. Non-blocking. */
+/**
+ * Forwards half messages and transaction decisions to the coordinator. Non-blocking.
+ */
 public final class Transactions implements TransactionServices {
 
   private final TransactionCoordinator coordinator;
@@ -54,7 +56,7 @@ public final class Transactions implements TransactionServices {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
           "a transactional message without a producer group",
-          "Set the producer group: its members are asked about undecided transactions.");
+          "Set the producer group; check-backs for undecided transactions are sent to its" + " members.");
     }
     TopicNames.checkGroup(request.producerGroup());
     String text = committedText(half);
@@ -147,7 +149,9 @@ public final class Transactions implements TransactionServices {
         queue.queue(), handle.b(), List.of(handle.a()), half.uniqueKey(), Optional.empty());
   }
 
-  /** The message as consumers see it once committed (source: Apache RocketMQ 4.x/5.x). */
+  /**
+   * Builds the message as consumers see it after the commit (source: Apache RocketMQ 4.x/5.x).
+   */
   static MessageDraft committed(AdmittedMessage admitted, String text) {
     SendRequest request = admitted.request();
     int flags = request.systemFlag() & ~MessageFormat.FLAG_TRANSACTION_MASK;
@@ -162,7 +166,8 @@ public final class Transactions implements TransactionServices {
   }
 
   private static String committedText(AdmittedMessage half) {
-    // Who sends it on with all its properties would begin another transaction.
+    // Otherwise a consumer that forwards the message with all its properties would begin another
+    // transaction.
     String text = MessageProperties.remove(half.propertiesText(), MessageProperties.TRANSACTION);
     text = MessageProperties.set(text, MessageProperties.REAL_TOPIC, half.queue().topic());
     text =
@@ -182,7 +187,7 @@ public final class Transactions implements TransactionServices {
       long seconds = Long.parseLong(scan.immunitySeconds.strip());
       return seconds < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds));
     } catch (NumberFormatException _) {
-      // As RocketMQ does: what is no number does not count.
+      // As in RocketMQ, a non-numeric value is ignored.
       return Optional.empty();
     }
   }

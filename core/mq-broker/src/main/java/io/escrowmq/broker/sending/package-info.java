@@ -1,6 +1,5 @@
 /**
- * What becomes of a message that comes in: visible at once, at its time, after a decision, or again
- * after a failed attempt. Start at {@code Sending}.
+ * The send path. An incoming message becomes visible immediately, at its delivery time, after a transaction decision, or as a retry after a failed attempt. Start at {@link Sending}.
  */
 @NullMarked
 package io.escrowmq.broker.sending;

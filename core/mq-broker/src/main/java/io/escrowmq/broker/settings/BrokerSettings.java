@@ -6,18 +6,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What an operator chose for a broker. All defaults are here.
- *
- * @param cluster cluster name, also a routable topic name
- * @param name broker name, also a routable topic name
+ * The settings of a broker. All defaults are defined here.
+ * @param cluster the cluster name, also a routable topic name
+ * @param name the broker name, also a routable topic name
  * @param region the MSG_REGION given to producers and messages
- * @param topics how topics and groups come to be
- * @param limits bounds on sizes and numbers
- * @param timings how often and how long
- * @param transactions how undecided transactions are treated
- * @param security whether clients are asked who they are
+ * @param topics how topics and groups are created
+ * @param limits the limits on sizes and counts
+ * @param timings the intervals and timeouts
+ * @param transactions the handling of undecided transactions
+ * @param security whether clients must authenticate
  * @param retention when messages are deleted
- * @param streams what a stream application may use
+ * @param streams the resource limits of stream applications
  */
 public record BrokerSettings(
     String cluster,
@@ -113,17 +112,12 @@ public record BrokerSettings(
   }
 
   /**
-   * How topics and groups come to be, and how often a message is tried.
-   *
-   * @param autoCreate true if a send to an unknown topic creates it and a heartbeat of an unknown
-   *     group creates that
-   * @param queues queues of the auto-create template; an auto-created topic has the lesser of this
-   *     and what the producer wants
-   * @param maxReconsumeTimes attempts after the first before a message goes to the dead letters,
-   *     unless the client says otherwise
-   * @param delayLevels the delays of the levels 1, 2, ...
-   * @param checkMessageType true if a topic with the attribute {@code message.type} refuses
-   *     messages of other kinds
+   * The settings for creating topics and groups, and for retries.
+   * @param autoCreate whether a send to an unknown topic creates the topic, and a heartbeat of an unknown group creates the group
+   * @param queues the queue count of the auto-creation template; an auto-created topic gets the lesser of this and the count that the producer requests
+   * @param maxReconsumeTimes the number of retries after the first attempt before a message becomes a dead letter, unless the client specifies otherwise
+   * @param delayLevels the delays of levels 1, 2 and so on
+   * @param checkMessageType whether a topic with the attribute {@code message.type} rejects messages of other types
    */
   public record Topics(
       boolean autoCreate,
@@ -132,7 +126,9 @@ public record BrokerSettings(
       List<Duration> delayLevels,
       boolean checkMessageType) {
 
-    /** Auto-creation with 8 queues, 16 attempts, RocketMQ's 18 delay levels. */
+    /**
+     * Auto-creation with 8 queues, 16 retries, and RocketMQ's 18 delay levels.
+     */
     public static final Topics DEFAULT =
         new Topics(true, 8, 16, DelayLevels.parse(DelayLevels.DEFAULT_TEXT), true);
 
@@ -148,17 +144,15 @@ public record BrokerSettings(
   }
 
   /**
-   * Bounds on sizes and numbers.
-   *
-   * @param maxMessageBytes largest body
-   * @param maxInFlightBytes messages accepted and not yet stored; beyond it sends are refused
-   * @param maxPullMessages most messages in one pull answer, whatever the client wishes
-   * @param pullBytes size of a pull answer for clients that do not say
-   * @param maxPullBytes largest pull answer, whatever the client wishes; one larger message is
-   *     still given alone
-   * @param maxWaitingPulls pulls that may wait for messages at once
-   * @param maxQueuesPerTopic most read or write queues
-   * @param maxDelay longest delivery delay
+   * The limits on sizes and counts.
+   * @param maxMessageBytes the maximum body size
+   * @param maxInFlightBytes the maximum size of the messages that are accepted but not yet stored; further sends are rejected
+   * @param maxPullMessages the maximum number of messages in a pull response, regardless of the client's request
+   * @param pullBytes the size of a pull response for clients that specify none
+   * @param maxPullBytes the maximum size of a pull response, regardless of the client's request; a single larger message is still returned on its own
+   * @param maxWaitingPulls the maximum number of pulls that wait for messages at the same time
+   * @param maxQueuesPerTopic the maximum number of read or write queues
+   * @param maxDelay the maximum delivery delay
    */
   public record Limits(
       int maxMessageBytes,
@@ -173,7 +167,9 @@ public record BrokerSettings(
     private static final int KIB = 1024;
     private static final int MIB = KIB * KIB;
 
-    /** Generous for one server with a heap of a gigabyte. */
+    /**
+     * Generous limits for one server with a 1 GB heap.
+     */
     public static final Limits DEFAULT =
         new Limits(
             4 * MIB, 128L * MIB, 1024, 256 * KIB, 4 * MIB, 100_000, 4096, Duration.ofDays(365));
@@ -190,14 +186,13 @@ public record BrokerSettings(
   }
 
   /**
-   * How often and how long.
-   *
-   * @param memberTimeout a client that was silent for so long has left
-   * @param memberScan how often silent clients are looked for
+   * The intervals and timeouts.
+   * @param memberTimeout the time without a heartbeat after which a client is removed
+   * @param memberScan the interval between checks for timed-out clients
    * @param lockLease how long a queue lock lasts without renewal
-   * @param maxSuspend longest waiting time of a pull
+   * @param maxSuspend the maximum wait of a pull
    * @param offsetFlush how long a committed offset may stay in memory before it is written
-   * @param retention how often the store is asked to forget what is old
+   * @param retention the interval between retention passes
    */
   public record Timings(
       Duration memberTimeout,
@@ -207,7 +202,9 @@ public record BrokerSettings(
       Duration offsetFlush,
       Duration retention) {
 
-    /** RocketMQ's times where clients know them. */
+    /**
+     * Uses RocketMQ's values wherever clients depend on them.
+     */
     public static final Timings DEFAULT =
         new Timings(
             Duration.ofSeconds(120),
@@ -219,7 +216,7 @@ public record BrokerSettings(
   }
 
   /**
-   * A class of its own: a part that called the whole would have it made before the part is there.
+   * A separate class, because a nested record that called the outer class would trigger the outer class's initialization before the record's own defaults exist.
    */
   private static final class Positive {
     static void require(String what, long value) {

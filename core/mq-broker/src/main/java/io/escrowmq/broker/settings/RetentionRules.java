@@ -3,13 +3,14 @@ package io.escrowmq.broker.settings;
 import io.escrowmq.spi.storage.RetentionPolicy;
 
 /**
- * When messages are deleted.
- *
- * @param store what the store deletes, read or not: what it was opened with
- * @param unreadWhenFull true if unread messages go as well when the disk is nearly full
+ * The retention settings.
+ * @param store the policy with which the store was opened, which applies to read and unread messages alike
+ * @param unreadWhenFull whether unread messages are also deleted when the disk is nearly full
  */
 public record RetentionRules(RetentionPolicy store, boolean unreadWhenFull) {
 
-  /** By the store's default policy; unread messages stay on a full disk. */
+  /**
+   * The store's default policy. Unread messages are kept when the disk is full.
+   */
   public static final RetentionRules DEFAULT = new RetentionRules(RetentionPolicy.DEFAULT, false);
 }

@@ -5,12 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Whether clients are asked who they are.
- *
- * @param enforced false: everybody may do everything
- * @param administrator a super user that is always there and not stored; must be there if enforced
- * @param secretsReadable whether super users may be shown the secrets of users
- * @param auditRetention how long it is known what operators changed
+ * The authentication and audit settings.
+ * @param enforced whether clients must authenticate; if false, every client may do everything
+ * @param administrator a super user that always exists and is not stored; required if security is enforced
+ * @param secretsReadable whether super users may read users' secrets
+ * @param auditRetention how long audit log entries are retained
  */
 public record SecuritySettings(
     boolean enforced,
@@ -18,13 +17,19 @@ public record SecuritySettings(
     boolean secretsReadable,
     Duration auditRetention) {
 
-  /** More than a year, so that the last yearly review can be followed. */
+  /**
+   * More than a year, so that the log reaches back to the last annual review.
+   */
   public static final Duration AUDIT_RETENTION = Duration.ofDays(400);
 
-  /** Nobody is asked. */
+  /**
+   * No authentication.
+   */
   public static final SecuritySettings OPEN = new SecuritySettings(false, Optional.empty(), false);
 
-  /** With the usual memory. */
+  /**
+   * Creates settings with the default audit retention.
+   */
   public SecuritySettings(boolean enforced, Optional<User> administrator, boolean secretsReadable) {
     this(enforced, administrator, secretsReadable, AUDIT_RETENTION);
   }

@@ -5,16 +5,22 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Set;
 
-/** Which names topics and groups may have (source: Apache RocketMQ 4.x/5.x topic rules). */
+/**
+ * The naming rules for topics and groups (source: Apache RocketMQ 4.x/5.x topic rules).
+ */
 public final class TopicNames {
 
   /** The template that producers name for auto-creation. */
   public static final String TEMPLATE = "TBW102";
 
-  /** Where clients store their traces. */
+  /**
+   * The topic to which clients send their traces.
+   */
   public static final String TRACE = "RMQ_SYS_TRACE_TOPIC";
 
-  /** Lets tools find a broker. */
+  /**
+   * The topic by which tools find a broker.
+   */
   public static final String SELF_TEST = "SELF_TEST_TOPIC";
 
   private static final String RETRY_PREFIX = "%RETRY%";
@@ -24,7 +30,9 @@ public final class TopicNames {
   private static final int MAX_USER_TOPIC_LENGTH = 127;
   private static final int MAX_GROUP_LENGTH = QueueId.MAX_TOPIC_LENGTH - RETRY_PREFIX.length();
 
-  /** Names that mean something to RocketMQ's own broker; users cannot send to them here either. */
+  /**
+   * Names that RocketMQ's own broker reserves. Users cannot send to them here either.
+   */
   private static final Set<String> RESERVED =
       Set.of(
           TEMPLATE,
@@ -59,34 +67,44 @@ public final class TopicNames {
   }
 
   /**
-   * Whether its queues have events on their way through a stream application: they are no topic's.
+   * Whether the name denotes the internal repartition queues of a stream application rather than a topic.
    */
   public static boolean isOfHandOvers(String topic) {
     return topic.indexOf(':') >= 0;
   }
 
-  /** The group of a retry or dead-letter topic. */
+  /**
+   * Returns the group that owns a retry or dead-letter topic.
+   */
   public static String groupOf(String topic) {
     return topic.substring(isRetry(topic) ? RETRY_PREFIX.length() : DEAD_LETTER_PREFIX.length());
   }
 
-  /** True if the name belongs to the system: users neither create nor send to it. */
+  /**
+   * Whether the name is reserved for the system, so that users can neither create the topic nor send to it.
+   */
   public static boolean isReserved(String topic) {
     return RESERVED.contains(topic);
   }
 
-  /** Refuses a topic name that nobody may use. */
+  /**
+   * Rejects an invalid topic name.
+   */
   public static void checkTopic(String topic) {
     boolean internal = isRetry(topic) || isDeadLetter(topic);
     checkName("topic name", topic, internal ? QueueId.MAX_TOPIC_LENGTH : MAX_USER_TOPIC_LENGTH);
   }
 
-  /** Refuses a group name that nobody may use. */
+  /**
+   * Rejects an invalid group name.
+   */
   public static void checkGroup(String group) {
     checkName("group name", group, MAX_GROUP_LENGTH);
   }
 
-  /** For settings: the same rule as an illegal argument. */
+  /**
+   * Checks the characters of a name in the settings, and throws {@link IllegalArgumentException} if the name is empty or invalid.
+   */
   public static void requireLegal(String what, String name) {
     if (name.isEmpty() || !legalCharacters(name)) {
       throw new IllegalArgumentException(
@@ -110,7 +128,9 @@ public final class TopicNames {
     }
   }
 
-  /** True if there is no character that names cannot have; an empty text has none. */
+  /**
+   * Whether all characters are allowed in names. True for an empty string.
+   */
   public static boolean legalCharacters(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);

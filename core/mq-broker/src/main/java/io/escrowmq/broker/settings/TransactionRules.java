@@ -7,13 +7,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * What an operator chose about transactions.
- *
- * @param checks when producers are asked about undecided ones
- * @param questionsPerConnection most questions per second to one client on one connection
- * @param fourEyes whether a decision by hand takes two operators
- * @param external opens the checks of producer groups that are not asked over their connections;
- *     each broker opens and closes its own
+ * The transaction settings.
+ * @param checks when check-backs are sent for undecided transactions
+ * @param questionsPerConnection the maximum number of check-backs per second to one client on one connection
+ * @param fourEyes whether a manual decision requires two operators
+ * @param external opens the checks of the producer groups that do not receive check-backs over their connections; each broker opens and closes its own
  */
 public record TransactionRules(
     CheckPolicy checks,
@@ -24,7 +22,9 @@ public record TransactionRules(
   public static final TransactionRules DEFAULT =
       new TransactionRules(CheckPolicy.DEFAULT, 200, FourEyes.OFF, Map::of);
 
-  /** The check-back policy that counts: no rule may decide what takes two operators. */
+  /**
+   * Returns the effective check-back policy. If decisions require two operators, rules may only park transactions and never decide them.
+   */
   public CheckPolicy policy() {
     return fourEyes.required() ? checks.parkingOnly() : checks;
   }

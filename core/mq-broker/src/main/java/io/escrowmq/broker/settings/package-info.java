@@ -1,4 +1,6 @@
-/** What an operator chose, with all defaults, and which names topics and groups may have. */
+/**
+ * The broker's settings with all their defaults, and the naming rules for topics and groups.
+ */
 @NullMarked
 package io.escrowmq.broker.settings;
 

@@ -26,15 +26,21 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
-/** The stream applications of a broker, all of them in memory. Thread-safe. */
+/**
+ * The stream applications of a broker, all cached in memory. Thread-safe.
+ */
 final class Applications {
-  /** More changes of its members than this no application has in a millisecond. */
+  /**
+   * An upper bound on the membership changes of one application per millisecond.
+   */
   private static final int REVISIONS_PER_MS = 1_000;
 
   private final StreamEngine.World world;
   private final Map<String, KnownApplication> known = new ConcurrentSkipListMap<>();
 
-  /** Loads them; blocks. */
+  /**
+   * Loads the applications. Blocks.
+   */
   Applications(StreamEngine.World world) {
     this.world = world;
     for (ApplicationRow row : world.tables().applications()) {
@@ -52,12 +58,16 @@ final class Applications {
     return Optional.ofNullable(known.get(name));
   }
 
-  /** In the order of their names. */
+  /**
+   * Returns all applications in name order.
+   */
   List<KnownApplication> all() {
     return List.copyOf(known.values());
   }
 
-  /** The application that an instance means, if this broker serves. */
+  /**
+   * Returns the application that an instance refers to. Rejects the request if the broker is not serving or the application was reset.
+   */
   KnownApplication require(String name, String id) {
     world.side().gate().checkOpen();
     KnownApplication application = known.get(name);
@@ -66,14 +76,16 @@ final class Applications {
         || !application.row().layout().id().equals(id)) {
       throw new BrokerException(
           ErrorCode.GROUP_NOT_FOUND,
-          "broker %s does not know application %s as this instance does: it was reset"
+          "broker %s does not know this instance's version of application %s: it was reset"
               .formatted(world.broker(), name),
           "Start the instance again.");
     }
     return application;
   }
 
-  /** Brings tasks and members up to date, and tells the revision. */
+  /**
+   * Updates the application's tasks and members, and returns the assignment revision.
+   */
   long refresh(KnownApplication application) {
     List<TaskName> tasks =
         application
@@ -88,7 +100,9 @@ final class Applications {
     });
   }
 
-  /** Stores what an instance runs; blocks. */
+  /**
+   * Stores the definition of the application that an instance runs. Blocks.
+   */
   synchronized void define(String name, Open.Definition wanted) {
     Optional<KnownApplication> before = find(name);
     ApplicationRow row = ApplicationRow.opened(name, before.map(KnownApplication::row), wanted);
@@ -119,7 +133,9 @@ final class Applications {
     }
   }
 
-  /** Refuses topics that the plan may not have, and creates what is missing. */
+  /**
+   * Rejects topics that the plan may not use, and creates the missing group and output topics.
+   */
   private void prepare(ApplicationRow row) {
     Plan plan = row.plan();
     for (String topic : Stream.concat(plan.inputs().stream(), plan.outputs().stream()).toList()) {
@@ -129,7 +145,7 @@ final class Applications {
       if (MessageOrigin.holdsFailed(topic) && !ownRetries) {
         throw new StreamRefusal(
             "a stream can neither read nor write the retry or dead-letter topic " + topic,
-            "Use a topic of your own.");
+            "Use an application topic.");
       }
     }
     for (String topic : plan.outputs()) {
@@ -143,7 +159,9 @@ final class Applications {
     }
   }
 
-  /** Forgets an application. No instance can start meanwhile; blocks. */
+  /**
+   * Deletes an application. No instance can start during the reset. Blocks.
+   */
   synchronized void reset(KnownApplication application) {
     application.changing.lock();
     try {
@@ -151,7 +169,7 @@ final class Applications {
       List<String> members = application.assigned(Assignment::members);
       if (!members.isEmpty()) {
         throw new StreamRefusal(
-            "application %s runs: %s".formatted(application.name(), String.join(", ", members)),
+            "application %s is still running: %s".formatted(application.name(), String.join(", ", members)),
             "Stop its instances first.");
       }
       mark(application);
@@ -178,7 +196,9 @@ final class Applications {
     application.stored(row);
   }
 
-  /** First the tasks: without its row, no commit that is still on its way is applied. */
+  /**
+   * Deletes the tasks first, because an in-flight commit cannot be applied without its task row.
+   */
   private void forget(ApplicationRow row) {
     world.tables().empty(StreamTables.TASKS, row.name());
     world.tables().empty(StreamTables.STATE, row.name());
@@ -195,7 +215,7 @@ final class Applications {
         }
       }
     }
-    // The inputs are read anew, and with them what was sent again would count twice.
+    // The inputs will be read again, so resent dead letters would be counted twice.
     QueueId retries = new QueueId(TopicNames.retryOf(row.name()), 0);
     rest.add(new Mutation.Trim(retries, world.side().log().bounds(retries).max()));
     rest.add(new Mutation.Delete(StreamTables.APPLICATIONS, Bytes.utf8(row.name())));

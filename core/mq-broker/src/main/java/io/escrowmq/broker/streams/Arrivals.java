@@ -11,15 +11,21 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Requests that wait for a message in any of several queues. Thread-safe; only a wait blocks. */
+/**
+ * Requests that wait for a message in any of several queues. Thread-safe; only waiting blocks.
+ */
 final class Arrivals {
-  /** Of all applications together; each has a virtual thread. */
+  /**
+   * The limit for all applications together. Each waiting request occupies a virtual thread.
+   */
   private static final int MOST_WAITING = 10_000;
 
   private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
   private final Map<String, Set<Wait>> byTopic = new ConcurrentHashMap<>();
 
-  /** Hears of arrivals until it is closed. */
+  /**
+   * A registration that is signaled by new messages until it is closed.
+   */
   final class Wait implements AutoCloseable {
     private final String application;
     private final Set<QueueId> queues;
@@ -32,7 +38,9 @@ final class Arrivals {
       this.topics = queues.stream().map(QueueId::topic).distinct().toList();
     }
 
-    /** Returns when something has happened since it began, or after this time. */
+    /**
+     * Waits until the registration has been signaled, or until the timeout expires.
+     */
     void await(long ms) {
       try {
         boolean _ = news.await(ms, TimeUnit.MILLISECONDS);
@@ -55,8 +63,8 @@ final class Arrivals {
     if (waits.size() >= MOST_WAITING) {
       throw new BrokerException(
           ErrorCode.OVERLOADED,
-          MOST_WAITING + " requests of streams are waiting for events",
-          "Ask again later.");
+          MOST_WAITING + " stream requests are already waiting for events",
+          "Retry later.");
     }
     Wait wait = new Wait(application, queues);
     waits.add(wait);
@@ -80,7 +88,9 @@ final class Arrivals {
     }
   }
 
-  /** Something else has happened to an application. */
+  /**
+   * Wakes an application's requests after a change other than a new message.
+   */
   void wake(String application) {
     waits.stream()
         .filter(it -> it.application.equals(application))

@@ -22,9 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Turns a commit into one batch. Thread-safe; blocks. */
+/**
+ * Applies a stream commit as one batch. Thread-safe; blocks.
+ */
 record Commits(StreamEngine.World world) {
-  /** The second look finds what came between the first one and the write. */
+  /**
+   * A retry reads the changes that happened between the previous read and the write.
+   */
   private static final int TRIES = 3;
 
   private static final Step<Commit.Verdict> RETRY =
@@ -48,18 +52,21 @@ record Commits(StreamEngine.World world) {
           if (reportsTruly(application, commit)) {
             return write(application, commit, stored, from);
           }
-          // Unless a twin of this request was applied meanwhile.
+          // The mismatch is an error, unless a duplicate of this request was applied in the
+          // meantime.
           if (stored.equals(read.get())) {
             application.distrusted = true;
             throw new StreamRefusal(
-                "a commit says that a row of state was other than it is",
-                "Start the instance again. If somebody has changed the store by hand, reset the application.");
+                "a commit reports a wrong previous size for a state row",
+                "Start the instance again. If the store was changed manually, reset the" + " application.");
           }
           return RETRY;
         });
   }
 
-  /** Limits rest on what commits say of the rows that they replace: one of them is looked up. */
+  /**
+   * Verifies the sizes that a commit reports for the rows it replaces, on which the state limits depend. Checks one random row, or all rows if the application has misreported before.
+   */
   private boolean reportsTruly(KnownApplication application, Commit commit) {
     List<Commit.Change> changes = new ArrayList<>();
     commit.tasks().forEach(task -> changes.addAll(task.changes()));

@@ -27,15 +27,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads the queues of an instance. The order of the looks is what makes time safe: events, then the
- * clock, then the tasks, then the ends of the queues. So whoever has read a queue to that end has
- * all that the tasks had sent when they were that far. Thread-safe; blocks.
+ * Reads the queues of an instance. The order of the reads is what makes event time safe: events, then the clock, then the tasks, then the queues' end offsets. An instance that has read a queue up to that end offset has therefore received everything that the tasks had sent at their reported progress. Thread-safe; blocks.
  */
 record EventReads(StreamEngine.World world, Applications applications, Arrivals arrivals) {
-  /** Of a usual event in an answer, besides its body. */
+  /**
+   * The size of a typical event in a response, excluding its body.
+   */
   private static final int EVENT_BYTES = 32;
 
-  /** So many messages are still in the processor's cache when they are packed. */
+  /**
+   * This many messages are still in the CPU cache when they are encoded.
+   */
   private static final int READ_AT_ONCE = 1_024;
 
   private static final int MOST_CURSORS = StreamLimits.SOURCE_TASKS + Plan.MOST * Layout.PARTITIONS;
@@ -70,11 +72,13 @@ record EventReads(StreamEngine.World world, Applications applications, Arrivals 
     return application.assigned(Assignment::revision) != request.revision();
   }
 
-  /** Refuses what the application may not read. */
+  /**
+   * Resolves the cursors to queues, and rejects those that the application may not read.
+   */
   private List<QueueId> queues(KnownApplication application, List<ReadEvents.Cursor> cursors) {
     if (cursors.size() > MOST_CURSORS) {
       throw new StreamRefusal(
-          "a request reads at most " + MOST_CURSORS + " queues", "Ask for fewer.");
+          "a request reads at most " + MOST_CURSORS + " queues", "Request fewer queues.");
     }
     Optional.ofNullable(world.side().checks().groups().stored(application.name()))
         .ifPresent(world.side().checks().throttle()::admit);
@@ -115,7 +119,7 @@ record EventReads(StreamEngine.World world, Applications applications, Arrivals 
         new ArrayList<>(Collections.nCopies(queues.size(), PackedEvents.NONE));
     int bytes = 0;
     int count = 0;
-    // Not always the same queue first: the last ones would starve behind large messages.
+    // Rotate the first queue; otherwise the last queues would starve behind large messages.
     int first = queues.isEmpty() ? 0 : world.ids().turn(queues.size());
     for (int n = 0;
         n < queues.size() && bytes < ReadEvents.MOST_BYTES && count < ReadEvents.MOST_EVENTS;
@@ -160,7 +164,7 @@ record EventReads(StreamEngine.World world, Applications applications, Arrivals 
       try (MessageBatch batch = world.side().log().read(queue, cursor.from() + count, some)) {
         int bytes = batch.messages().stream().mapToInt(Message::size).sum();
         if (count > 0 && bytes > some.maxBytes()) {
-          break; // every read gives its first message, however long that is
+          break; // a read always returns its first message, regardless of size
         }
         parts.add(
             pack(batch.messages(), cursor.handedOver(), MessageOrigin.isRetry(queue.topic())));

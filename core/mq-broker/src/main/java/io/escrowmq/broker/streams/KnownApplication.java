@@ -19,17 +19,22 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What a broker has in memory of one application. Its rows of tasks may be older than the store's:
- * they tell how far a task is at least, and never decide about a commit. Thread-safe.
+ * A broker's in-memory state of one application. The cached task rows may be older than the store's: they are a lower bound on a task's progress, and are never used to decide a commit. Thread-safe.
  */
 final class KnownApplication {
-  /** An instance whose commit is refused tries again sooner than this. */
+  /**
+   * How long a rejection is reported. An instance whose commit was rejected retries sooner than this.
+   */
   private static final long REFUSAL_TOLD_MS = 10_000;
 
-  /** Held while its own row is written, or tasks change their owner. May be held during I/O. */
+  /**
+   * Held while the application's row is written or tasks change owner. May be held during I/O.
+   */
   final ReentrantLock changing = new ReentrantLock();
 
-  /** True once a commit has misreported the size of a row: from then on all are looked up. */
+  /**
+   * True once a commit has misreported a row's size. From then on, all rows are verified.
+   */
   volatile boolean distrusted;
 
   private final Assignment assignment;
@@ -55,7 +60,9 @@ final class KnownApplication {
     return row.name();
   }
 
-  /** Of its plan. */
+  /**
+   * Returns the version of the application's plan.
+   */
   long version() {
     return version;
   }
@@ -83,7 +90,9 @@ final class KnownApplication {
     refusal = new Refusal(why, steadyMs);
   }
 
-  /** Why a commit was refused lately, whatever became of other instances' commits; else empty. */
+  /**
+   * Returns the reason for a recent commit rejection, even if other instances' commits have succeeded since, or an empty string if there was none.
+   */
   String refusal(long steadyMs) {
     Refusal last = refusal;
     return steadyMs - last.steadyMs() < REFUSAL_TOLD_MS ? last.why() : "";
@@ -93,7 +102,9 @@ final class KnownApplication {
     return rows.values().stream().map(TaskRow::size).reduce(StateSize.NONE, StateSize::plus);
   }
 
-  /** Asks or changes who has which task; must not block. */
+  /**
+   * Reads or changes the task assignment under its lock. The function must not block.
+   */
   <T> T assigned(Function<Assignment, T> call) {
     synchronized (assignment) {
       return call.apply(assignment);
@@ -106,14 +117,18 @@ final class KnownApplication {
     }
   }
 
-  /** Tells the consumer group how far a task is, for lag and retention. */
+  /**
+   * Publishes a task's position as the consumer group's offset, for lag monitoring and retention.
+   */
   void show(QueueId queue, long position, OffsetTable offsets) {
     if (position > shown.getOrDefault(queue, 0L)) {
       offsets.commitSoon(name(), queue, shown.merge(queue, position, Math::max));
     }
   }
 
-  /** What it no longer reads is no lag, and not unread. The rows of tasks keep the positions. */
+  /**
+   * Deletes the group's offsets in topics that the application no longer reads, so that they count neither as lag nor as unread. The task rows keep the positions.
+   */
   void showOnlyWhatItReads(OffsetTable offsets) {
     ApplicationRow now = row;
     Set<String> read = new HashSet<>(now.plan().inputs());

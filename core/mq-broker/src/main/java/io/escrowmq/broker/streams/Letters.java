@@ -22,20 +22,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Dead letters of stream applications, and their way back. Stateless. */
+/**
+ * Builds the dead letters of stream applications, and routes them when they are resent. Stateless.
+ */
 final class Letters {
-  /** Which step an event that was handed over belongs to, with its key and time. */
+  /**
+   * The property that holds the step, key and time of a repartitioned event.
+   */
   private static final String ROUTE = "EMQ_STREAM_ROUTE";
 
   private static final String CAUSE = "EMQ_STREAM_CAUSE";
   private static final int LONGEST_TEXT = 2_000;
 
-  /** Leaves room for the longest cause, and for where the message came from. */
+  /**
+   * Leaves room for the longest cause and for the message's origin.
+   */
   private static final int MOST_KEPT_BYTES = MessageFormat.MAX_PROPERTIES_BYTES - 4 * LONGEST_TEXT;
 
   private Letters() {}
 
-  /** Blocks. */
+  /**
+   * Returns the mutation that appends the dead letter. Blocks.
+   */
   static Mutation append(
       StreamEngine.World world,
       ApplicationRow application,
@@ -50,7 +58,7 @@ final class Letters {
       text = MessageProperties.set(text, MessageProperties.UNIQUE_KEY, world.ids().uniqueKey());
     }
     if (letter.route().isEmpty() && !MessageOrigin.isRetry(failed.topic())) {
-      text = MessageProperties.remove(text, ROUTE); // what a producer wrote there does not count
+      text = MessageProperties.remove(text, ROUTE); // ignore a value set by the producer
     }
     Message told =
         failed.toBuilder()
@@ -61,7 +69,9 @@ final class Letters {
     return letter.route().isEmpty() ? dead : ofEveryInput(dead, application);
   }
 
-  /** Joins and state may have put anything into it: a denial of any input keeps it closed. */
+  /**
+   * Records all inputs as origins. Joins and state may have put data from any input into the event, so a user who is denied any input may not read it.
+   */
   private static Mutation ofEveryInput(Mutation.Append dead, ApplicationRow application) {
     String inputs =
         application.everyInput().stream()
@@ -73,7 +83,9 @@ final class Letters {
         dead.queue(), dead.message().toBuilder().propertiesText(text).build());
   }
 
-  /** Its properties; without the longest ones, where a letter would have no room for its own. */
+  /**
+   * Returns the message's properties, dropping the longest ones if the dead letter's own properties would not fit.
+   */
   private static String fitting(Message failed) {
     Map<String, String> properties =
         new LinkedHashMap<>(MessageProperties.parse(failed.propertiesText()));
@@ -103,12 +115,14 @@ final class Letters {
       }
     }
     throw new StreamRefusal(
-        "message %s of %s cannot become a dead letter: it is gone"
+        "message %s of %s cannot become a dead letter: it no longer exists"
             .formatted(letter.offset(), source),
-        "The task is parked when it finds the gap.");
+        "The task will be parked when it detects the gap.");
   }
 
-  /** It counts as a message of the topic that caused it: rights depend on that. */
+  /**
+   * Attributes the event to the topic that caused it, because permissions depend on the topic.
+   */
   private static Message handedOver(
       ApplicationRow application, Commit.Letter letter, InetSocketAddress from) {
     List<String> inputs = application.plan().inputs();
@@ -123,19 +137,23 @@ final class Letters {
         .build();
   }
 
-  /** Where a message of the retry topic goes. */
+  /**
+   * Returns the route of a message from the retry topic.
+   */
   static String routeOf(Message message) {
     return message.property(ROUTE).or(() -> MessageOrigin.of(message)).orElse("");
   }
 
-  /** The text, if it stays one property. */
+  /**
+   * Returns the text, or rejects it if it cannot be stored as a single property.
+   */
   static String checked(String text) {
     if (text.length() > LONGEST_TEXT
         || text.indexOf('\u0001') >= 0
         || text.indexOf('\u0002') >= 0) {
       throw new StreamRefusal(
           "a key or a cause has more than " + LONGEST_TEXT + " characters, or U+0001 or U+0002",
-          "Use a release of escrowmq-streams that fits the server.");
+          "Use a release of escrowmq-streams that is compatible with the server.");
     }
     return text;
   }

@@ -18,7 +18,9 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Makes the messages of one commit. Not thread-safe. */
+/**
+ * Encodes the output messages of one commit. Not thread-safe.
+ */
 final class Results {
   private final StreamEngine.World world;
   private final ApplicationRow application;
@@ -27,7 +29,9 @@ final class Results {
   private final Map<String, Target> topics = new HashMap<>();
   private final Map<String, String> handOverTopics = new HashMap<>();
 
-  /** A topic, and what it has got. */
+  /**
+   * An output topic, and the number and size of the messages for it.
+   */
   private static final class Target {
     private final TopicConfig topic;
 
@@ -50,7 +54,7 @@ final class Results {
     if (!output.handedOver()) {
       return result(output);
     }
-    // Nobody looks for it by an id, so it has none.
+    // Repartitioned events are never looked up by id, so they have no unique key.
     String topic = handOverTopics.computeIfAbsent(output.name(), application::handOverTopic);
     QueueId queue = new QueueId(topic, output.queue());
     return new Mutation.Append(
@@ -80,7 +84,9 @@ final class Results {
     return new Mutation.Append(queue, message);
   }
 
-  /** They are stored. */
+  /**
+   * Updates the send counters once the messages are stored.
+   */
   void count() {
     topics.forEach(
         (name, target) -> world.side().counters().sent(name, target.messages, target.bytes));

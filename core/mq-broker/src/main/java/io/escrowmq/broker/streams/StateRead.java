@@ -14,8 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One answer with rows of state. How large rows are is known only when they are read, so it begins
- * with few and takes more at a time while they are small. Blocks.
+ * Builds one response with state rows. Row sizes are unknown until the rows are read, so the reader starts with small batches and enlarges them while the rows are small. Blocks.
  */
 final class StateRead {
   private static final int FEWEST_AT_ONCE = 32;
@@ -42,7 +41,7 @@ final class StateRead {
       throw new StreamRefusal(
           "a request reads at most %s ranges of %s partitions, with keys of %s bytes"
               .formatted(ReadState.MOST_RANGES, Layout.PARTITIONS, StreamLimits.ROW_KEY_BYTES),
-          "Ask for less.");
+          "Send a smaller request.");
     }
     while (pages.size() < ranges.size() && !isFull()) {
       List<ReadState.Range> rest = ranges.subList(pages.size(), ranges.size());

@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What operators see of stream applications, and do about them. Thread-safe; blocks. */
+/**
+ * Serves operators' queries and actions on stream applications. Thread-safe; blocks.
+ */
 record StoredStreamDesk(StreamEngine.World world, Applications applications, Arrivals arrivals)
     implements StreamDesk {
 
@@ -139,7 +141,7 @@ record StoredStreamDesk(StreamEngine.World world, Applications applications, Arr
             .record(skip ? "streams.skip" : "streams.resume", application.name(), what, Map.of()));
     if (!Failures.await(world.side().storage().write(batch.build())).applied()) {
       throw new BrokerException(
-          ErrorCode.OVERLOADED, "task " + name + " has just changed", "Look at it again.");
+          ErrorCode.OVERLOADED, "task " + name + " was changed concurrently", "Check the task's state, and try again.");
     }
     application.stored(after);
   }

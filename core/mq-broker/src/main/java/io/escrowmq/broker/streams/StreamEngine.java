@@ -43,9 +43,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Serves the instances of stream applications. It has no thread of its own. Thread-safe. */
+/**
+ * Serves the instances of stream applications. Has no thread of its own. Thread-safe.
+ */
 public final class StreamEngine implements StreamServices {
-  /** A former owner has at most one commit on its way, which may come between read and write. */
+  /**
+   * A former owner has at most one commit in flight, which may be applied between the read and the write.
+   */
   private static final int TRIES = 5;
 
   private final World world;
@@ -54,7 +58,9 @@ public final class StreamEngine implements StreamServices {
   private final EventReads events;
   private final Commits commits;
 
-  /** What streams need of the broker. */
+  /**
+   * The broker components that streams use.
+   */
   public record World(
       ReadSide side,
       Inlet inlet,
@@ -92,7 +98,9 @@ public final class StreamEngine implements StreamServices {
     }
   }
 
-  /** Loads the applications; blocks. */
+  /**
+   * Loads the applications. Blocks.
+   */
   public StreamEngine(World world) {
     this.world = world;
     this.applications = new Applications(world);
@@ -100,22 +108,28 @@ public final class StreamEngine implements StreamServices {
     this.commits = new Commits(world);
   }
 
-  /** What operators see and do. */
+  /**
+   * Returns the admin service for stream applications.
+   */
   public StreamDesk desk() {
     return new StoredStreamDesk(world, applications, arrivals);
   }
 
-  /** Refuses to change the offsets of a group that only shows where an application is. */
+  /**
+   * Rejects changes to the offsets of a group that only mirrors the positions of a stream application.
+   */
   public void requireOrdinaryGroup(String group) {
     if (applications.find(group).isPresent()) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "group " + group + " is a stream application, whose positions belong to its state",
-          "To begin anew with both: ./mq streams reset " + group);
+          "To reset both positions and state: ./mq streams reset " + group);
     }
   }
 
-  /** Whether the group is an application that has the topic as an input. */
+  /**
+   * Whether the group is a stream application that has the topic as an input.
+   */
   public boolean reads(String group, String topic) {
     return applications
         .find(group)
@@ -123,7 +137,9 @@ public final class StreamEngine implements StreamServices {
         .isPresent();
   }
 
-  /** Messages of the queue can be read. Does not block. */
+  /**
+   * Wakes the requests that wait for messages in the queue. Does not block.
+   */
   public void appended(QueueId queue) {
     arrivals.appended(queue);
   }
@@ -132,12 +148,16 @@ public final class StreamEngine implements StreamServices {
     return arrivals.waitedFor();
   }
 
-  /** Answers whoever waits. */
+  /**
+   * Wakes all waiting requests.
+   */
   public void close() {
     arrivals.wakeAll();
   }
 
-  /** Runs a call of the door. */
+  /**
+   * Runs a service call and translates its failures.
+   */
   static <T> T serve(Supplier<T> call) {
     return Failures.translate(() -> {
       try {
@@ -242,7 +262,9 @@ public final class StreamEngine implements StreamServices {
     }
   }
 
-  /** By this an instance shows among the members of its group. */
+  /**
+   * Builds the heartbeat that lists an instance among the members of its consumer group.
+   */
   private static Heartbeat heartbeat(KnownApplication application, String member) {
     Set<Subscription> inputs =
         application.row().plan().inputs().stream()
@@ -258,7 +280,9 @@ public final class StreamEngine implements StreamServices {
     return new Heartbeat(member, Set.of(), List.of(consumer));
   }
 
-  /** Gives each task a new epoch that the member does not have exactly as it is stored. */
+  /**
+   * Assigns a new epoch to each task that the member does not already hold in exactly its stored state.
+   */
   private List<TaskRow> own(
       KnownApplication application, List<TaskName> names, Set<Take.Held> held) {
     return DecisionLoop.runBlocking(
@@ -298,15 +322,15 @@ public final class StreamEngine implements StreamServices {
 
   private static List<TaskRow> busy() {
     throw new BrokerException(
-        ErrorCode.OVERLOADED, "the former owner of a task still commits", "Ask again.");
+        ErrorCode.OVERLOADED, "the former owner of a task is still committing", "Retry the request.");
   }
 
   private TaskRow first(KnownApplication application, TaskName name) {
     if (application.task(name).isPresent()) {
       throw new StreamRefusal(
-          "the row of task %s of application %s is gone from the store"
+          "the row of task %s of application %s is missing from the store"
               .formatted(name, application.name()),
-          "Restore the store from a backup, or begin anew: ./mq streams reset "
+          "Restore the store from a backup, or reset the application: ./mq streams reset "
               + application.name());
     }
     long position =

@@ -18,19 +18,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The tables of stream applications ({@code docs/formats/streams.md}). Blocks. */
+/**
+ * Reads and writes the tables of stream applications ({@code docs/formats/streams.md}). Blocks.
+ */
 record StreamTables(Storage storage) {
   static final String APPLICATIONS = "stream-applications";
   static final String TASKS = "stream-tasks";
   static final String STATE = WriteBatch.STATE_TABLE;
 
   /**
-   * Rows of tasks as they were read.
-   *
-   * @param unchanged true only while all that were asked for stay so, the absent ones too
+   * Task rows as they were read.
+   * @param unchanged for each requested task, a precondition that holds only while its row is unchanged, or still absent
    */
   record TaskRows(Map<TaskName, TaskRow> rows, Map<TaskName, Mutation> unchanged) {
-    /** Writes a row, unless it has changed since it was read. */
+    /**
+     * Returns the mutations that write a row unless it has changed since it was read.
+     */
     List<Mutation> replacing(String application, TaskRow row) {
       return List.of(
           requireNonNull(unchanged.get(row.name())),
@@ -48,7 +51,9 @@ record StreamTables(Storage storage) {
     return new Mutation.Put(APPLICATIONS, Bytes.utf8(row.name()), Bytes.wrap(row.bytes()));
   }
 
-  /** Also those of topics that it no longer reads. */
+  /**
+   * Returns all task rows of an application, including those for topics that it no longer reads.
+   */
   List<TaskRow> tasks(String application) {
     return TableScan.all(storage.tables(), TASKS, prefix(application)).stream()
         .map(row -> TaskRow.of(row.value().toArray()))
@@ -70,7 +75,9 @@ record StreamTables(Storage storage) {
     return read;
   }
 
-  /** Deletes all that an application has in a table, a page at a time. */
+  /**
+   * Deletes all rows of an application from a table, one page at a time.
+   */
   void empty(String table, String application) {
     TableScan.pages(storage.tables(), table, prefix(application), Optional.empty(), 512)
         .map(page -> page.stream().<Mutation>map(row -> new Mutation.Delete(table, row.key())))
@@ -85,7 +92,9 @@ record StreamTables(Storage storage) {
     return Bytes.utf8(application + "/" + task);
   }
 
-  /** The key in the store of what an instance calls a key. */
+  /**
+   * Returns the store key for an instance's state key.
+   */
   static Bytes stateKey(byte[] prefix, byte[] key) {
     byte[] whole = Arrays.copyOf(prefix, prefix.length + key.length);
     System.arraycopy(key, 0, whole, prefix.length, key.length);

@@ -12,19 +12,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Consumer groups as rows of the table {@code groups}: key the name in UTF-8; value int8 version,
- * int64 time of creation in milliseconds, and in version 2 int8 flags (1 consumes, 2 broadcasts, 4
- * ordered, 8 notifies), int32 retry queues, int32 most retries (negative for the broker's own
- * setting), and twice int32 count with that many pairs of names and values (attributes, others).
- * Version 3 goes on with the retry policy: int8 0 for delay levels; 1 and three int64 (initial and
- * longest delay in milliseconds, multiplier); or 2, int32 count and that many int64 (delays in
- * milliseconds). Version 1 ends after the time: everything as in a new group.
+ * Encodes consumer groups as rows of the table {@code groups}. The key is the name in UTF-8. The value starts with an int8 version and the int64 creation time in milliseconds. Version 1 ends there, and implies the settings of a new group. <p>Version 2 adds int8 flags (1 consumes, 2 broadcasts, 4 ordered, 8 notifies), the int32 number of retry queues, the int32 maximum number of retries (negative for the broker's setting), and two maps (attributes, others), each an int32 count and that many name-value pairs. <p>Version 3 adds the retry policy: int8 0 for delay levels; 1 followed by three int64 (initial and maximum delay in milliseconds, multiplier); or 2 followed by an int32 count and that many int64 delays in milliseconds.
  */
 public final class GroupCodec {
 
   public static final String TABLE = "groups";
 
-  /** In a row: as the broker's setting says. */
+  /**
+   * The stored retry count that selects the broker's setting.
+   */
   public static final int BROKERS_RETRIES = -1;
 
   private static final int VERSION = 3;

@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumer groups: rows of a table, all of them also in memory. A group is in memory only once its
- * row is durable. Thread-safe.
+ * Stores consumer groups as table rows and caches all of them in memory. A group enters the cache only after its row is durable. Thread-safe.
  */
 public final class GroupTable {
 
@@ -39,7 +38,9 @@ public final class GroupTable {
   private final ReadBans bans;
   private final Map<String, GroupConfig> groups = new ConcurrentHashMap<>();
 
-  /** Loads every group; blocks. */
+  /**
+   * Loads all groups. Blocks.
+   */
   public GroupTable(
       Storage storage, TimeSource time, BrokerSettings.Topics settings, StoredAuditLog audit) {
     this.storage = storage;
@@ -59,14 +60,18 @@ public final class GroupTable {
     return groups.size();
   }
 
-  /** The group with the broker's settings where it has none of its own, or null. */
+  /**
+   * Returns the group, with the broker's settings filled in where it has none of its own, or null if it does not exist.
+   */
   @Nullable
   public GroupConfig find(String group) {
     GroupConfig found = groups.get(group);
     return found == null ? null : resolved(found);
   }
 
-  /** All groups, in name order. */
+  /**
+   * Returns all groups in name order.
+   */
   public List<GroupConfig> list() {
     return groups.values().stream()
         .map(this::resolved)
@@ -74,7 +79,9 @@ public final class GroupTable {
         .toList();
   }
 
-  /** Attempts after the first before a message of the group goes to the dead letters. */
+  /**
+   * Returns the number of retries after the first attempt before a message of the group becomes a dead letter.
+   */
   public int maxRetries(String group) {
     GroupConfig found = groups.get(group);
     return found == null || found.maxRetries() < 0
@@ -82,7 +89,9 @@ public final class GroupTable {
         : found.maxRetries();
   }
 
-  /** The group as it was configured, or null. Asked by every pull. */
+  /**
+   * Returns the group as it was configured, or null if it does not exist. Called for every pull.
+   */
   @Nullable
   public GroupConfig stored(String group) {
     return groups.get(group);
@@ -92,19 +101,25 @@ public final class GroupTable {
     return bans;
   }
 
-  /** How long messages wait that the group gave back. */
+  /**
+   * Returns the policy that determines the delays of the group's retries.
+   */
   public RetryPolicy retryPolicy(String group) {
     GroupConfig found = groups.get(group);
     return found == null ? RetryPolicy.LEVELS : found.retryPolicy();
   }
 
-  /** Whether members are told at once when others come or go. */
+  /**
+   * Whether the group's members are notified when other members join or leave.
+   */
   public boolean notifies(String group) {
     GroupConfig found = groups.get(group);
     return found == null || found.notifies();
   }
 
-  /** Creates the group with its retry topic if it is missing and that is allowed; may block. */
+  /**
+   * Creates the group and its retry topic if the group does not exist and auto-creation is enabled. May block.
+   */
   public void ensure(String group, Topics topics) {
     if (groups.containsKey(group)) {
       return;
@@ -120,7 +135,9 @@ public final class GroupTable {
     LOG.info("consumer group {} created", group);
   }
 
-  /** Creates or changes a group as an operator wants it; blocks. */
+  /**
+   * Creates or updates a group for an operator. Blocks.
+   */
   public synchronized void put(GroupConfig group, Topics topics) {
     GroupConfig before = find(group.name());
     List<Mutation> record =
@@ -135,7 +152,9 @@ public final class GroupTable {
     write(group, topics, record);
   }
 
-  /** Stores a group, and its retry topic with as many queues as it wants; blocks. */
+  /**
+   * Stores a group, and its retry topic with the configured number of queues. Blocks.
+   */
   private void write(GroupConfig group, Topics topics, List<Mutation> record) {
     WriteBatch.Builder batch = WriteBatch.builder().addAll(record);
     batch.add(
@@ -154,7 +173,9 @@ public final class GroupTable {
     groups.put(group.name(), group);
   }
 
-  /** Removes a group's row, because an operator wants it; blocks. */
+  /**
+   * Deletes a group's row for an operator. Blocks.
+   */
   public synchronized void remove(String group) {
     Failures.await(
         storage.write(
@@ -170,7 +191,9 @@ public final class GroupTable {
     return resolved(group, settings);
   }
 
-  /** With the broker's settings where the group has none of its own. */
+  /**
+   * Fills in the broker's settings where the group has none of its own.
+   */
   static GroupConfig resolved(GroupConfig group, BrokerSettings.Topics settings) {
     return group.maxRetries() >= 0
         ? group

@@ -9,14 +9,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Topics by their names. All of them in order are sorted once after a change, not for everybody who
- * looks: pages for operators and figures ask for them every few seconds. Thread-safe.
+ * The topics by name. The sorted list is built once after each change rather than on every call, because the console and the metrics request it every few seconds. Thread-safe.
  */
 final class NamedTopics {
 
   private final Map<String, TopicConfig> topics = new ConcurrentHashMap<>();
 
-  /** Counted after each change, so that a list with this number has it. */
+  /**
+   * Incremented after each change, so that a list with this count includes the change.
+   */
   private final AtomicLong changes = new AtomicLong();
 
   private volatile Listed listed = new Listed(-1, List.of());
@@ -31,7 +32,9 @@ final class NamedTopics {
     return topics.size();
   }
 
-  /** In name order. */
+  /**
+   * Returns all topics in name order.
+   */
   List<TopicConfig> all() {
     long now = changes.get();
     Listed known = listed;

@@ -14,8 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Topics that groups may not read, by an operator's word: rows of the table {@code read-bans}, key
- * {@code group@topic} in UTF-8, value one byte; all of them also in memory. Thread-safe.
+ * The topics that operators have forbidden groups to read. Stored as rows of the table {@code read-bans}, with the key {@code group@topic} in UTF-8 and a one-byte value, and cached in memory. Thread-safe.
  */
 public final class ReadBans {
 
@@ -26,30 +25,38 @@ public final class ReadBans {
   private final StoredAuditLog audit;
   private final Map<String, Set<String>> topicsByGroup = new ConcurrentHashMap<>();
 
-  /** Loads every ban; blocks. */
+  /**
+   * Loads all bans. Blocks.
+   */
   public ReadBans(Storage storage, StoredAuditLog audit) {
     this.storage = storage;
     this.audit = audit;
     for (TableRow row : TableScan.all(storage.tables(), TABLE)) {
       String key = row.key().asUtf8();
-      // Neither groups nor topics can have the separator in their names.
+      // Group and topic names cannot contain the separator.
       int at = key.indexOf('@');
       topics(key.substring(0, at)).add(key.substring(at + 1));
     }
   }
 
-  /** Whether the group may not read the topic. Asked by every pull. */
+  /**
+   * Whether the group is forbidden to read the topic. Called for every pull.
+   */
   public boolean forbid(String group, String topic) {
     Set<String> topics = topicsByGroup.get(group);
     return topics != null && topics.contains(topic);
   }
 
-  /** Topics that the group may not read, in name order. */
+  /**
+   * Returns the topics that the group may not read, in name order.
+   */
   public Set<String> of(String group) {
     return new TreeSet<>(topicsByGroup.getOrDefault(group, Set.of()));
   }
 
-  /** Forbids or allows, because an operator wants it; blocks. */
+  /**
+   * Adds or removes a ban for an operator. Blocks.
+   */
   public void set(String group, String topic, boolean forbidden) {
     Bytes key = key(group, topic);
     Mutation change =
@@ -71,7 +78,9 @@ public final class ReadBans {
     }
   }
 
-  /** Allows the group everything; blocks. */
+  /**
+   * Removes all bans of the group. Blocks.
+   */
   void forget(String group) {
     for (String topic : of(group)) {
       set(group, topic, false);

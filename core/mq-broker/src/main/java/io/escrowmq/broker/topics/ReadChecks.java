@@ -6,48 +6,58 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.function.BiPredicate;
 
-/** What is asked of everybody who wants messages. Thread-safe. */
+/**
+ * The checks that apply to every request for messages. Thread-safe.
+ */
 public record ReadChecks(
     GroupTable groups,
     Topics topics,
     Throttle throttle,
     BiPredicate<String, String> readsAsStream) {
 
-  /** Creates the group if it is missing and that is allowed; may block. */
+  /**
+   * Creates the group if it does not exist and auto-creation is enabled. May block.
+   */
   public void ensure(String group) {
     groups.ensure(group, topics);
   }
 
-  /** The topic, if it exists and may be read; else a refusal. */
+  /**
+   * Returns the topic, or rejects the request if the topic does not exist or is not readable.
+   */
   public TopicConfig readable(String name) {
     TopicConfig topic = topics.require(name);
     if (!topic.readable()) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + topic.name() + " may not be read",
-          "Give it the read permission.");
+          "Grant the topic read permission.");
     }
     return topic;
   }
 
-  /** Refuses a group that was switched off, or that may not read the topic. */
+  /**
+   * Rejects a group whose consumption is disabled, or that may not read the topic.
+   */
   public void mayConsume(String group, String topic) {
     GroupConfig config = groups.stored(group);
     if (config != null && !config.consumes()) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "group " + group + " may not consume",
-          "An operator switched it off; switch it on again (mqadmin updateSubGroup -s true).");
+          "An operator disabled consumption for the group; enable it again (mqadmin" + " updateSubGroup -s true).");
     }
     if (groups.bans().forbid(group, topic)) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "group " + group + " may not read topic " + topic,
-          "An operator forbade it; the same request (353) allows it again.");
+          "An operator forbade it; use the same request (353) to allow it again.");
     }
   }
 
-  /** Refuses to move a group in a topic where its offsets only show where an application is. */
+  /**
+   * Rejects a change of a group's offsets in a topic where they only mirror the positions of a stream application.
+   */
   public void mayMove(String group, String topic) {
     if (readsAsStream.test(group, topic)) {
       throw new BrokerException(

@@ -11,21 +11,23 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Names that have a route without being a topic that somebody created.
- *
- * @param knownGroup whether a consumer group exists, which makes its retry topic exist
+ * Resolves the names that have a route although they were not created as topics.
+ * @param knownGroup tests whether a consumer group exists, which implies that its retry topic exists
  */
 record RouteNames(BrokerSettings settings, Predicate<String> knownGroup) {
 
-  /** Queues of topics that belong to the system or to a group. */
+  /**
+   * The number of queues of system topics and group topics.
+   */
   static final int INTERNAL_QUEUES = 1;
 
-  /** What the auto-create template allows. */
+  /**
+   * The permissions of the auto-creation template.
+   */
   static final int TEMPLATE_PERMISSION = TopicConfig.READ | TopicConfig.WRITE | TopicConfig.INHERIT;
 
   /**
-   * By the route of the first a producer finds every broker that may ask it, without a right to
-   * list them.
+   * The route of the first topic lets a producer find every broker that may send it check-backs, without permission to list brokers.
    */
   private static final Set<String> ALWAYS_ROUTED =
       Set.of(JointServices.TOPIC, SagaDesk.TOPIC, TopicNames.TRACE, TopicNames.SELF_TEST);
@@ -36,9 +38,9 @@ record RouteNames(BrokerSettings settings, Predicate<String> knownGroup) {
           ? Optional.of(virtual(topic, settings.topics().queues()))
           : Optional.empty();
     }
-    // A client asks for its retry topic before its first heartbeat, and then not again for 30 s.
-    // Where that heartbeat will create the group, the route is given at once: else the first
-    // retries would come late.
+    // A client requests the route of its retry topic before its first heartbeat, and then not again
+    // for 30 s. If that heartbeat will create the group, return the route immediately; otherwise
+    // the first retries would be delayed.
     boolean groupTopic =
         TopicNames.isRetry(topic)
             && (settings.topics().autoCreate() || knownGroup.test(TopicNames.groupOf(topic)));
@@ -48,7 +50,9 @@ record RouteNames(BrokerSettings settings, Predicate<String> knownGroup) {
     return Optional.empty();
   }
 
-  /** True for the names of the cluster and the broker, by which tools find them. */
+  /**
+   * Whether the name is that of the cluster, the broker or the cluster's reply topic. Tools find clusters and brokers by these names.
+   */
   boolean isOwn(String topic) {
     return topic.equals(settings.cluster())
         || topic.equals(settings.name())

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The topics of a broker that runs elsewhere, as its rows in the shared store say. Blocking,
- * stateless.
- *
- * @param settings of that broker
- * @param tables its rows
+ * Reads the topics of a broker on another server from its rows in the shared store. Blocking, stateless.
+ * @param settings that broker's settings
+ * @param tables that broker's tables
  */
 public record StoredTopics(BrokerSettings settings, Tables tables) {
 
-  /** What that broker would say to {@link io.escrowmq.spi.protocol.TopicServices#route}. */
+  /**
+   * Returns the result that the broker would give for {@link io.escrowmq.spi.protocol.TopicServices#route}.
+   */
   public Optional<TopicConfig> route(String topic) {
     Optional<TableRow> row = tables.get(TopicCodec.TABLE, TopicCodec.key(topic));
     return row.isPresent()
@@ -27,7 +27,9 @@ public record StoredTopics(BrokerSettings settings, Tables tables) {
         : new RouteNames(settings, this::knowsGroup).route(topic);
   }
 
-  /** Every topic that has a configuration, in name order. */
+  /**
+   * Returns all configured topics in name order.
+   */
   public List<TopicConfig> list() {
     return TableScan.all(tables, TopicCodec.TABLE).stream().map(TopicCodec::decode).toList();
   }

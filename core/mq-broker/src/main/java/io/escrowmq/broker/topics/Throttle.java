@@ -9,13 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Slows groups down that have a limit of messages per second. A pull or pop is admitted while the
- * group has room left, whatever it then finds: what was too much is made up for by its next pulls.
- * Thread-safe.
+ * Throttles groups that have a limit on messages per second. A pull or pop is admitted while the group has quota left, regardless of how many messages it then finds; any excess delays the group's next requests. Thread-safe.
  */
 public final class Throttle {
 
-  /** Attribute of a group: most messages per second, on all its members together. */
+  /**
+   * The group attribute for the maximum number of messages per second, across all members.
+   */
   public static final String ATTRIBUTE = "consume.max.tps";
 
   private static final long MOST = 1_000_000_000;
@@ -28,18 +28,22 @@ public final class Throttle {
     this.time = time;
   }
 
-  /** Refuses a group's limit that is none. */
+  /**
+   * Rejects a group whose rate limit is invalid.
+   */
   public static void check(GroupConfig group) {
     String text = group.attributes().get(ATTRIBUTE);
     if (text != null && limit(text) == 0) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "group " + group.name() + " cannot have " + ATTRIBUTE + "=" + text,
-          "Use a whole number from 1 to " + MOST + ", or leave it out for no limit.");
+          "Use an integer from 1 to " + MOST + ", or leave it out for no limit.");
     }
   }
 
-  /** Refuses a pull for now if the group had more than its limit allows. */
+  /**
+   * Rejects a request temporarily if the group has exceeded its rate limit.
+   */
   public void admit(GroupConfig group) {
     String text = group.attributes().get(ATTRIBUTE);
     if (text == null) {
@@ -50,12 +54,14 @@ public final class Throttle {
     if (!bucket.hasRoom(perSecond, time.nanos())) {
       throw new BrokerException(
           ErrorCode.THROTTLED,
-          "group " + group.name() + " had its " + perSecond + " messages of this second",
-          "Ask again a little later, or raise the group's attribute " + ATTRIBUTE + ".");
+          "group " + group.name() + " has reached its limit of " + perSecond + " messages per second",
+          "Retry shortly, or raise the group's attribute " + ATTRIBUTE + ".");
     }
   }
 
-  /** The same by the group's name, where it has a limit. */
+  /**
+   * Applies the rate limit of the named group, if it has one.
+   */
   public void admit(String group, GroupTable groups) {
     GroupConfig config = groups.stored(group);
     if (config != null) {
@@ -79,7 +85,9 @@ public final class Throttle {
     }
   }
 
-  /** What is left; below zero after a pull that found more. */
+  /**
+   * A token bucket. The balance is negative after a request that found more messages than there were tokens.
+   */
   private static final class Bucket {
     private double room = 1;
     private long filledNanos;

@@ -10,15 +10,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of a topic that the broker acts on (source of names and values: Apache RocketMQ
- * 5.x); the others are kept for whoever set them.
+ * The topic attributes that the broker interprets (source of names and values: Apache RocketMQ 5.x). Other attributes are only stored.
  */
 public final class TopicAttributes {
 
-  /** What kind of messages the topic takes. */
+  /**
+   * The type of messages that the topic accepts.
+   */
   public static final String MESSAGE_TYPE = "message.type";
 
-  /** How long the topic keeps messages, whole hours; -1 for as long as the store does. */
+  /**
+   * The topic's retention in whole hours, or -1 for the store's retention.
+   */
   public static final String RESERVE_TIME = "reserve.time";
 
   private static final String NORMAL = "NORMAL";
@@ -26,7 +29,9 @@ public final class TopicAttributes {
   private static final String DELAY = "DELAY";
   private static final String TRANSACTION = "TRANSACTION";
 
-  /** Newer kinds are kept and told, so that tools of newer versions work, but not enforced. */
+  /**
+   * Newer types are stored and reported, so that newer tools work, but they are not enforced.
+   */
   private static final List<String> TYPES =
       List.of("UNSPECIFIED", NORMAL, FIFO, DELAY, TRANSACTION, "MIXED", "PRIORITY", "LITE");
 
@@ -48,11 +53,13 @@ public final class TopicAttributes {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "topic " + topic.name() + " cannot have " + RESERVE_TIME + "=" + hours,
-          "Use whole hours from 1 to " + MOST_HOURS + ", or -1 for as long as the store keeps.");
+          "Use whole hours from 1 to " + MOST_HOURS + ", or -1 for the store's retention.");
     }
   }
 
-  /** How long the topic keeps messages, if it says so. */
+  /**
+   * Returns the topic's own retention, if it has one.
+   */
   public static Optional<Duration> reserveTime(TopicConfig topic) {
     String text = topic.attributes().get(RESERVE_TIME);
     Long hours = text == null ? null : hours(text);
@@ -62,9 +69,7 @@ public final class TopicAttributes {
   }
 
   /**
-   * Refuses a message of another kind than the topic takes. Which queue a message goes to is the
-   * producer's choice, and an ordering producer need not say why it chose: so a topic of kind FIFO
-   * takes NORMAL messages as well. So does one of kind DELAY: what is due now needs no delay.
+   * Rejects a message whose type the topic does not accept. A FIFO topic also accepts NORMAL messages, because the producer chooses the queue and need not supply an ordering key. A DELAY topic also accepts NORMAL messages, because a message that is already due needs no delay.
    */
   public static void checkKind(TopicConfig topic, PropertyScan scan) {
     String type = topic.attributes().get(MESSAGE_TYPE);
@@ -83,9 +88,9 @@ public final class TopicAttributes {
           ErrorCode.MESSAGE_ILLEGAL,
           "topic %s takes %s messages only (%s), and this one is %s"
               .formatted(topic.name(), type, MESSAGE_TYPE, kind),
-          "Send it to a topic for such messages, or give this one the "
+          "Send the message to a topic of that type, or set this topic's "
               + MESSAGE_TYPE
-              + " MIXED, which takes all.");
+              + " to MIXED, which accepts all types.");
     }
   }
 

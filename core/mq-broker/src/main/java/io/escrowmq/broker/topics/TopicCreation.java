@@ -7,8 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic whose row is being written, and the sends that wait for it. They go on in the order in
- * which they came: a producer that does not wait for answers expects that. Thread-safe.
+ * A topic whose row is being written, and the sends that wait for it. The sends resume in arrival order, which a producer that does not wait for responses relies on. Thread-safe.
  */
 final class TopicCreation {
 
@@ -22,7 +21,9 @@ final class TopicCreation {
     this.topic = topic;
   }
 
-  /** Completes once the topic exists. */
+  /**
+   * Returns a future that completes once the topic exists.
+   */
   CompletableFuture<TopicConfig> join() {
     CompletableFuture<TopicConfig> mine = new CompletableFuture<>();
     synchronized (lock) {
@@ -38,7 +39,7 @@ final class TopicCreation {
   }
 
   /**
-   * @param publish lets later sends find the topic by themselves; runs when no earlier one waits
+   * @param publish makes the topic visible to later sends; runs once no earlier send is waiting
    */
   void succeeded(Runnable publish) {
     while (true) {

@@ -32,19 +32,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Topics: rows of a table, all of them also in memory, so that a send needs one look into a map. A
- * topic is in memory only once its row is durable.
+ * Stores topics as table rows and caches all of them in memory, so that a send needs only one map lookup. A topic enters the cache only after its row is durable.
  */
 public final class Topics implements TopicServices {
 
   private static final Logger LOG = LoggerFactory.getLogger(Topics.class);
   private static final int INTERNAL_QUEUES = RouteNames.INTERNAL_QUEUES;
 
-  /** Written by the transaction coordinator only; has no row. */
+  /**
+   * Only the transaction coordinator writes to this topic, which has no row.
+   */
   private static final TopicConfig AUDIT =
       new TopicConfig(AuditTrail.QUEUE.topic(), 1, 1, TopicConfig.READ, 0, false, Map.of());
 
-  /** By its attribute it is told from a topic that an application had before there were sagas. */
+  /**
+   * The attribute distinguishes the saga topic from an application topic of the same name that predates sagas.
+   */
   private static final TopicConfig OF_SAGAS =
       new TopicConfig(
           SagaDesk.TOPIC,
@@ -61,17 +64,18 @@ public final class Topics implements TopicServices {
   private final RouteNames names;
   private final StoredAuditLog audit;
 
-  /** Held while an operator changes something, so that the record says what it was before. */
+  /**
+   * Held during an operator's change, so that the audit record shows the correct previous state.
+   */
   private final Object changing = new Object();
 
   private final NamedTopics topics = new NamedTopics();
   private final Map<String, TopicCreation> creations = new ConcurrentHashMap<>();
 
   /**
-   * Loads every topic; blocks.
-   *
-   * @param knownGroup whether a consumer group exists, which makes its retry topic exist
-   * @param audit knows what operators change
+   * Loads all topics. Blocks.
+   * @param knownGroup tests whether a consumer group exists, which implies that its retry topic exists
+   * @param audit records operators' changes
    */
   public Topics(
       Storage storage,
@@ -88,20 +92,24 @@ public final class Topics implements TopicServices {
     topics.put(AUDIT);
   }
 
-  /** The configured topic, without names that exist only as routes. */
+  /**
+   * Returns the configured topic, or null. Names that exist only as routes are not included.
+   */
   @Nullable
   public TopicConfig find(String topic) {
     return topics.find(topic);
   }
 
-  /** The configured topic, or a refusal. */
+  /**
+   * Returns the configured topic, or rejects the request if it does not exist.
+   */
   public TopicConfig require(String topic) {
     TopicConfig found = topics.find(topic);
     if (found == null) {
       throw new BrokerException(
           ErrorCode.TOPIC_NOT_FOUND,
           "topic " + topic + " does not exist",
-          "Create it, or send a message to it where auto-creation is on.");
+          "Create the topic, or send a message to it if auto-creation is on.");
     }
     return found;
   }
@@ -145,7 +153,9 @@ public final class Topics implements TopicServices {
     LOG.info("topic {} created or changed: {}", topic.name(), topic);
   }
 
-  /** Writes the row and its record, and says what was there. */
+  /**
+   * Writes the topic's row and audit record, and returns the previous configuration.
+   */
   private @Nullable TopicConfig change(TopicConfig topic) {
     synchronized (changing) {
       TopicConfig before = topics.find(topic.name());
@@ -168,8 +178,7 @@ public final class Topics implements TopicServices {
     }
     if (messages > 0) {
       LOG.warn(
-          "topic {} has {} messages in queues that nobody reads any more; {} read queues bring them"
-              + " back",
+          "topic {} has {} messages in queues that are no longer read; restoring {} read" + " queues makes them available again",
           before.name(),
           messages,
           before.readQueues());
@@ -192,7 +201,7 @@ public final class Topics implements TopicServices {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "the topic " + topic + " belongs to the system",
-          "It cannot be deleted; the retention shortens it.");
+          "It cannot be deleted; retention removes its old messages.");
     }
     synchronized (changing) {
       TopicConfig known = topics.remove(topic);
@@ -215,7 +224,8 @@ public final class Topics implements TopicServices {
     Map<String, Object> before = Descriptions.of(known);
     before.put("messages", messages);
     changes.add(new Mutation.Delete(TopicCodec.TABLE, TopicCodec.key(topic)));
-    // First: of more queues than one batch takes, none is emptied without a record.
+    // The audit record goes first, so that no queue is emptied without a record if the change needs
+    // several batches.
     changes.addFirst(audit.record("topic.delete", topic, before, Map.of()));
     try {
       LargeChange.write(storage, changes);
@@ -227,10 +237,9 @@ public final class Topics implements TopicServices {
   }
 
   /**
-   * Creates the topic that a send names, if the rules allow it. Does not block.
-   *
-   * @param template the topic that the producer wants the new one to be like; empty for the default
-   * @param wantedQueues as many as the producer wants; 0 for those of the template
+   * Creates the topic of a send, if the settings allow it. Does not block.
+   * @param template the topic that the producer names as the template; empty for the default
+   * @param wantedQueues the number of queues that the producer requests; 0 for the template's number
    */
   public CompletionStage<TopicConfig> createForSend(
       String topic, String template, int wantedQueues) {
@@ -241,7 +250,7 @@ public final class Topics implements TopicServices {
     if (topic.equals(SagaDesk.TOPIC)) {
       return create(OF_SAGAS);
     }
-    // Tools measure a broker by sending to its name.
+    // Tools measure a broker by sending to the topic with its name.
     if (topic.equals(TopicNames.TRACE) || topic.equals(settings.name())) {
       return create(TopicConfig.of(topic, INTERNAL_QUEUES));
     }
@@ -253,8 +262,7 @@ public final class Topics implements TopicServices {
   }
 
   /**
-   * The topic to which a client's message would go at this moment, or what it would be like;
-   * creates nothing.
+   * Returns the topic to which a client's message would go now, or the template from which that topic would be created. Creates nothing.
    */
   public TopicConfig requireOpenForSend(String topic) {
     TopicConfig found = topics.find(topic);
@@ -263,25 +271,28 @@ public final class Topics implements TopicServices {
     return target;
   }
 
-  /** Refuses a topic that takes no messages. */
+  /**
+   * Rejects a topic that is not writable.
+   */
   public static void requireWritable(TopicConfig topic) {
     if (!topic.writable()) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + topic.name() + " does not accept messages",
-          "Give it the write permission, or send elsewhere.");
+          "Grant the topic write permission, or send to another topic.");
     }
   }
 
   /**
-   * A topic for the broker's own messages, created if missing whatever the rules say. Does not
-   * block.
+   * Returns a topic for the broker's own messages, creating it if necessary regardless of the auto-creation setting. Does not block.
    */
   public CompletionStage<TopicConfig> ensure(String topic) {
     return create(TopicConfig.of(topic, settings.topics().queues()));
   }
 
-  /** The retry or dead-letter topic of a group, created if missing. Does not block. */
+  /**
+   * Returns a group's retry or dead-letter topic, creating it if necessary. Does not block.
+   */
   public CompletionStage<TopicConfig> ensureGroupTopic(String topic) {
     TopicConfig found = topics.find(topic);
     if (found != null) {
@@ -297,7 +308,9 @@ public final class Topics implements TopicServices {
     return create(TopicConfig.of(topic, INTERNAL_QUEUES));
   }
 
-  /** Takes over a topic whose row was written with its group. */
+  /**
+   * Adds to the cache a topic whose row was written together with its group.
+   */
   public void written(TopicConfig topic) {
     topics.put(topic);
   }
@@ -337,8 +350,8 @@ public final class Topics implements TopicServices {
     if (isSystemName(topic)) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
-          "the topic " + topic + " belongs to the system; nobody may send to it",
-          "Send to a topic of your own.");
+          "the topic " + topic + " belongs to the system; clients may not send to it",
+          "Send to an application topic.");
     }
     Optional<TopicConfig> like =
         template.isEmpty() || template.equals(TopicNames.TEMPLATE)
@@ -352,7 +365,9 @@ public final class Topics implements TopicServices {
             "Create the topic, or switch on auto-creation."));
   }
 
-  /** True for the topic that takes starts and answers of sagas, also before the first one. */
+  /**
+   * Whether this is the topic for saga starts and step replies, even if it has not been created yet.
+   */
   public boolean isOfSagas(String topic) {
     if (!topic.equals(SagaDesk.TOPIC)) {
       return false;
@@ -361,7 +376,9 @@ public final class Topics implements TopicServices {
     return found == null || found.equals(OF_SAGAS);
   }
 
-  /** True if the topic belongs to the broker: users do not create it. */
+  /**
+   * Whether the name is reserved for the broker, so that users cannot create the topic.
+   */
   public boolean isSystemName(String topic) {
     return TopicNames.isReserved(topic)
         || topic.equals(AUDIT.name())

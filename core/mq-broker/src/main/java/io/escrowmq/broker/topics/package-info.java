@@ -1,6 +1,5 @@
 /**
- * Topics and consumer groups: rows of tables, all of them also in memory. Start at {@code Topics}
- * and {@code GroupTable}.
+ * Topics and consumer groups, stored as table rows and cached in memory. Start at {@link Topics} and {@link GroupTable}.
  */
 @NullMarked
 package io.escrowmq.broker.topics;

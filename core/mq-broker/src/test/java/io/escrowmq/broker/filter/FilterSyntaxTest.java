@@ -13,43 +13,43 @@ final class FilterSyntaxTest {
 
   @Test
   void saysWhereAndWhatIsMissing() {
-    assertWrong("", 0, "it is empty");
-    assertWrong("  \n", 3, "it is empty");
+    assertWrong("", 0, "the expression is empty");
+    assertWrong("  \n", 3, "the expression is empty");
     assertWrong("a >", 3, "a value is missing before the end");
     assertWrong("a > AND b = 1", 4, "a value is missing before AND");
     assertWrong("(a > 5", 6, ") is missing before the end");
-    assertWrong("a > 5)", 5, "after a complete condition comes )");
-    assertWrong("a > 5 b < 6", 6, "after a complete condition comes b");
+    assertWrong("a > 5)", 5, "a complete condition is followed by )");
+    assertWrong("a > 5 b < 6", 6, "a complete condition is followed by b");
     assertWrong("a BETWEEN 1 OR 5", 12, "AND is missing before OR");
     assertWrong("a IS 5", 5, "NULL is missing before 5");
     assertWrong("a IS NOT 5", 9, "NULL is missing before 5");
     assertWrong("a IN 'x'", 5, "( is missing before 'x'");
     assertWrong("a IN ('x'", 9, ") is missing before the end");
-    assertWrong("a IN ()", 6, "IN wants a text in single quotes, not )");
-    assertWrong("a IN (5)", 6, "IN wants a text in single quotes, not 5");
-    assertWrong("a CONTAINS b", 11, "CONTAINS wants a text in single quotes, not b");
-    assertWrong("a NOT = 5", 2, "NOT stands before =");
-    assertWrong("a LIKE 'x%'", 2, "after a complete condition comes LIKE");
+    assertWrong("a IN ()", 6, "IN requires a string in single quotes, not )");
+    assertWrong("a IN (5)", 6, "IN requires a string in single quotes, not 5");
+    assertWrong("a CONTAINS b", 11, "CONTAINS requires a string in single quotes, not b");
+    assertWrong("a NOT = 5", 2, "NOT is followed by =");
+    assertWrong("a LIKE 'x%'", 2, "a complete condition is followed by LIKE");
   }
 
   @Test
   void saysWhichCharacterMeansNothing() {
-    assertWrong("a != 5", 2, "the character ! has no meaning here");
-    assertWrong("a = \"x\"", 4, "the character \" has no meaning here");
-    assertWrong("a = 1 && b = 2", 6, "the character & has no meaning here");
-    assertWrong("a = 1; b", 5, "the character ; has no meaning here");
-    assertWrong("grö = 1", 2, "the character U+00F6 has no meaning here");
-    assertWrong("a = 'x", 4, "a text does not end");
-    assertWrong("a = 1 /* x", 6, "a comment does not end");
-    assertWrong("a * 2 = 4", 2, "the character * has no meaning here");
-    assertWrong("*", 0, "the character * has no meaning here");
+    assertWrong("a != 5", 2, "the character ! is not allowed here");
+    assertWrong("a = \"x\"", 4, "the character \" is not allowed here");
+    assertWrong("a = 1 && b = 2", 6, "the character & is not allowed here");
+    assertWrong("a = 1; b", 5, "the character ; is not allowed here");
+    assertWrong("grö = 1", 2, "the character U+00F6 is not allowed here");
+    assertWrong("a = 'x", 4, "a string literal is not terminated");
+    assertWrong("a = 1 /* x", 6, "a comment is not terminated");
+    assertWrong("a * 2 = 4", 2, "the character * is not allowed here");
+    assertWrong("*", 0, "the character * is not allowed here");
   }
 
   @Test
   void refusesNumbersThatAreNone() {
     assertWrong("a = 007", 4, "the number 007 begins with a zero");
-    assertWrong("a = 5abc", 5, "after a complete condition comes abc");
-    assertWrong("a = 5E", 5, "after a complete condition comes E");
+    assertWrong("a = 5abc", 5, "a complete condition is followed by abc");
+    assertWrong("a = 5E", 5, "a complete condition is followed by E");
     assertWrong(
         "a = 9223372036854775808",
         4,
@@ -66,40 +66,40 @@ final class FilterSyntaxTest {
 
   @Test
   void refusesWhatCanNeverBeCompared() {
-    assertWrong("a > 'x'", 4, "> and its like compare numbers, not the text 'x'");
-    assertWrong("a <= TRUE", 5, "<= and its like compare numbers, not a condition");
-    assertWrong("(a = 1) > 5", 0, "> and its like compare numbers, not a condition");
-    assertWrong("NOT a > 5", 0, "> and its like compare numbers, not a condition");
-    assertWrong("a > 5 > 3", 0, "> and its like compare numbers, not a condition");
-    assertWrong("a BETWEEN 'x' AND 'y'", 10, ">= and its like compare numbers, not the text 'x'");
-    assertWrong("a BETWEEN 10 AND 2", 10, "the first bound is above the second");
-    assertWrong("a BETWEEN 1.5 AND 1", 10, "the first bound is above the second");
-    assertWrong("a = NULL", 4, "nothing equals NULL");
-    assertWrong("NULL <> a", 0, "nothing equals NULL");
-    assertWrong("TRUE = 5", 5, "TRUE and FALSE equal no number and no text");
-    assertWrong("FALSE = 'x'", 6, "TRUE and FALSE equal no number and no text");
-    assertWrong("5 IN ('x')", 0, "before IN must stand the name of a property");
-    assertWrong("NOT a IN ('x')", 0, "before IN must stand the name of a property");
-    assertWrong("5", 0, "a condition is needed here, and this is only a value");
-    assertWrong("a = 1 AND 'x'", 10, "a condition is needed here, and this is only a value");
-    assertWrong("NOT 5", 4, "a condition is needed here, and this is only a value");
-    assertWrong("-a", 0, "a condition is needed here, and this is only a value");
+    assertWrong("a > 'x'", 4, "> compares numbers, not the string 'x'");
+    assertWrong("a <= TRUE", 5, "<= compares numbers, not a condition");
+    assertWrong("(a = 1) > 5", 0, "> compares numbers, not a condition");
+    assertWrong("NOT a > 5", 0, "> compares numbers, not a condition");
+    assertWrong("a > 5 > 3", 0, "> compares numbers, not a condition");
+    assertWrong("a BETWEEN 'x' AND 'y'", 10, ">= compares numbers, not the string 'x'");
+    assertWrong("a BETWEEN 10 AND 2", 10, "the lower bound is greater than the upper bound");
+    assertWrong("a BETWEEN 1.5 AND 1", 10, "the lower bound is greater than the upper bound");
+    assertWrong("a = NULL", 4, "NULL cannot be compared with = or <>");
+    assertWrong("NULL <> a", 0, "NULL cannot be compared with = or <>");
+    assertWrong("TRUE = 5", 5, "TRUE and FALSE cannot be compared with a number or a string");
+    assertWrong("FALSE = 'x'", 6, "TRUE and FALSE cannot be compared with a number or a string");
+    assertWrong("5 IN ('x')", 0, "IN must be preceded by a property name");
+    assertWrong("NOT a IN ('x')", 0, "IN must be preceded by a property name");
+    assertWrong("5", 0, "expected a condition, but found a value");
+    assertWrong("a = 1 AND 'x'", 10, "expected a condition, but found a value");
+    assertWrong("NOT 5", 4, "expected a condition, but found a value");
+    assertWrong("-a", 0, "expected a condition, but found a value");
   }
 
   @Test
   void boundsLengthDepthAndNumberOfNames() {
     String longest = "a = '" + "x".repeat(Parser.MAX_LENGTH - 6) + "'";
     assertThat(verdict(longest)).isEqualTo(Verdict.UNKNOWN);
-    assertWrong(longest + " ", Parser.MAX_LENGTH, "it has 32769 characters, more than 32768");
+    assertWrong(longest + " ", Parser.MAX_LENGTH, "the expression has 32769 characters, more than 32768");
 
     assertThat(verdict(nested("(", ")", Parser.MAX_NESTING))).isEqualTo(Verdict.TRUE);
     assertWrong(
-        nested("(", ")", Parser.MAX_NESTING + 1), 65, "it is nested more than 64 levels deep");
-    assertWrong(nested("NOT ", "", 8_000), 260, "it is nested more than 64 levels deep");
-    assertWrong("a = " + "-".repeat(1) + nested("+", "", 8_000), 69, "it is nested more than 64");
+        nested("(", ")", Parser.MAX_NESTING + 1), 65, "the expression is nested more than 64 levels deep");
+    assertWrong(nested("NOT ", "", 8_000), 260, "the expression is nested more than 64 levels deep");
+    assertWrong("a = " + "-".repeat(1) + nested("+", "", 8_000), 69, "the expression is nested more than 64");
 
     assertThat(verdict(chained(Parser.MAX_CHAIN))).isEqualTo(Verdict.TRUE);
-    assertWrong(chained(Parser.MAX_CHAIN + 1), 33, "more than 4 comparisons stand in a row");
+    assertWrong(chained(Parser.MAX_CHAIN + 1), 33, "more than 4 comparisons are chained");
 
     String names = names(Parser.MAX_PROPERTIES);
     assertThat(verdict(names)).isEqualTo(Verdict.TRUE);
@@ -107,7 +107,7 @@ final class FilterSyntaxTest {
     assertWrong(
         names + " AND b IS NULL",
         names.length() + 5,
-        "more than 128 different properties are named");
+        "more than 128 different properties are referenced");
   }
 
   @Test

@@ -44,16 +44,13 @@ final class FiltersTest {
   void saysWhatIsWrongWhereAndWhatToDo() {
     assertThat(refusal(sql("amount > 5 AND region != 'eu'")).describe())
         .isEqualTo(
-            "the SQL92 filter of topic orders is wrong at column 23, near \"AND region != 'eu'\":"
-                + " the character ! has no meaning here. Write <> for 'not equal'.");
+            "the SQL92 filter of topic orders is invalid at column 23, near \"AND region !=" + " 'eu'\": the character ! is not allowed here. Write <> for 'not equal'.");
     assertThat(refusal(sql("a > 5\n  AND b >\n  AND c = 1")).describe())
         .startsWith(
-            "the SQL92 filter of topic orders is wrong at line 3, column 3, near \"AND c = 1\":"
-                + " a value is missing before AND. There must be");
+            "the SQL92 filter of topic orders is invalid at line 3, column 3, near \"AND c" + " = 1\": a value is missing before AND. Write a property name");
     assertThat(refusal(sql("")).describe())
         .isEqualTo(
-            "the SQL92 filter of topic orders is wrong at column 1: it is empty. Write a"
-                + " condition, for example a > 5 AND b = 'x'.");
+            "the SQL92 filter of topic orders is invalid at column 1: the expression is" + " empty. Write a condition, for example a > 5 AND b = 'x'.");
   }
 
   @Test
@@ -66,14 +63,12 @@ final class FiltersTest {
   void refusesOtherTypes() {
     assertThat(refusal(new Subscription("orders", "sql92", "a > 5", 1)).describe())
         .isEqualTo(
-            "the filter of topic orders has the unknown type sql92. Subscribe with type TAG"
-                + " (a || b) or SQL92 (a > 5), in capitals.");
+            "the filter of topic orders has the unknown type sql92. Subscribe with type TAG" + " (a || b) or SQL92 (a > 5), in upper case.");
     assertThat(
             refusal(new Subscription("orders", Subscription.CLASS_FILTER, "com.example.F", 1))
                 .describe())
         .isEqualTo(
-            "a filter class for topic orders is refused: this server runs no code of its clients."
-                + " Subscribe with tags (a || b) or with a SQL92 expression over the properties.");
+            "a filter class for topic orders is rejected: this server does not run client" + " code. Subscribe with tags (a || b) or with a SQL92 expression over the" + " properties.");
   }
 
   private BrokerException refusal(Subscription subscription) {

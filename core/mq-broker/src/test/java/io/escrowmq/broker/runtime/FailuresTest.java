@@ -39,7 +39,7 @@ final class FailuresTest {
         .hasSize(2)
         .allSatisfy(line ->
             assertThat(line)
-                .containsExactly("info", "{} waits: {}", "counting", "it does not lead"));
+                .containsExactly("info", "{} is paused: {}", "counting", "it does not lead"));
   }
 
   @Test

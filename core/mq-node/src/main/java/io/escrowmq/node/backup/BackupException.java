@@ -8,7 +8,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** There is no backup, or none that could be used: why, and what to do next. */
+/**
+ * Thrown when a backup cannot be made or used. Carries the reason and a remedy.
+ */
 public final class BackupException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -16,25 +18,43 @@ public final class BackupException extends RuntimeException {
   private final Reason reason;
   private final String remedy;
 
-  /** What stood in the way. */
+  /**
+   * The reason for the failure.
+   */
   public enum Reason {
-    /** Another backup is being made. */
+    /**
+     * Another backup is in progress.
+     */
     BUSY,
-    /** The folder is there already. */
+    /**
+     * The folder already exists.
+     */
     EXISTS,
-    /** No backup may be written there. */
+    /**
+     * Writing a backup to that location is not allowed.
+     */
     NOT_ALLOWED,
     /** This store cannot be backed up while it is open. */
     NOT_POSSIBLE,
-    /** There is no such backup. */
+    /**
+     * The backup does not exist.
+     */
     NOT_FOUND,
-    /** It is incomplete or damaged, or a newer server made it. */
+    /**
+     * The backup is incomplete or damaged, or was made by a newer server.
+     */
     DAMAGED,
-    /** No room. */
+    /**
+     * There is not enough disk space.
+     */
     FULL,
-    /** The server was stopped meanwhile. */
+    /**
+     * The server was stopped during the backup.
+     */
     STOPPED,
-    /** Something else. */
+    /**
+     * Any other failure.
+     */
     FAILED
   }
 
@@ -48,7 +68,9 @@ public final class BackupException extends RuntimeException {
     this.remedy = OwnCommand.in(remedy);
   }
 
-  /** What a failure means for a backup that was to be written into the folder. */
+  /**
+   * Translates a failure that occurred while writing a backup into the folder.
+   */
   static BackupException of(Path folder, Exception e) {
     String text = e.getMessage() == null ? e.toString() : e.getMessage();
     return switch (e) {

@@ -3,8 +3,6 @@ package io.escrowmq.node.backup;
 import java.util.OptionalLong;
 
 /**
- * A file of a backup, by its path with slashes below the folder's store. One that is {@code
- * finished} is never changed by any store that has it, and the engine's verification compares all
- * of it with checksums of its own: it may have no CRC-32C here.
+ * A file of a backup, named by its slash-separated path within the folder's store. A {@code finished} file is immutable and fully covered by the engine's own checksums, so the manifest may omit its CRC-32C.
  */
 record BackupFile(String name, long bytes, OptionalLong checksum, boolean finished) {}

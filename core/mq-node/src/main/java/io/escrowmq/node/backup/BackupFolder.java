@@ -16,19 +16,22 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * A backup as it lies there. Its files may belong to a running store as well: nobody opens them,
- * stores are opened on copies.
+ * A backup on disk. Its files may be hard links shared with a running store, so stores are opened only on copies.
  */
 record BackupFolder(Path folder, BackupManifest manifest) {
 
   private static final String STORE = "store";
 
-  /** A tenth of a disk stays free. */
+  /**
+   * Keeps a tenth of the disk free.
+   */
   private static final int SPARE = 10;
 
   private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
-  /** A backup that can be used; throws if there is none, or it is unfinished or damaged. */
+  /**
+   * Opens a usable backup. Throws if the backup is missing, unfinished or damaged.
+   */
   static BackupFolder open(Path folder) throws IOException {
     return new BackupFolder(
         folder,
@@ -40,17 +43,23 @@ record BackupFolder(Path folder, BackupManifest manifest) {
                     "Use another one, and delete this folder.")));
   }
 
-  /** Where a backup has its files. */
+  /**
+   * Returns the directory that contains a backup's store files.
+   */
   static Path store(Path folder) {
     return folder.resolve(STORE);
   }
 
-  /** The shards of a store that several servers share; empty for a store of one. */
+  /**
+   * Returns the shards of a shared store; empty for a single-server store.
+   */
   List<Integer> shards() {
     return OfflineStore.shards(side(manifest.engine(), store(folder), "the backup " + folder));
   }
 
-  /** A store of files as a command opens it: it forgets nothing. */
+  /**
+   * Returns the location of a file-based store, with retention disabled.
+   */
   static Side side(String engine, Path directory, String name) {
     StorageSettings settings =
         StorageSettings.defaults(directory)
@@ -59,8 +68,7 @@ record BackupFolder(Path folder, BackupManifest manifest) {
   }
 
   /**
-   * Makes a directory that a store can be opened on, with {@code links} to files that never change
-   * if it is only for a moment. Throws {@code Corrupt} if a file is missing or does not match.
+   * Creates a directory on which a store can be opened. With {@code links}, immutable files are hard-linked, which is suitable only for a temporary copy. Throws {@code Corrupt} if a file is missing or does not match the manifest.
    */
   void copyTo(Path target, boolean links, LongConsumer progress) throws IOException {
     CheckedCopy copies = new CheckedCopy(progress);
@@ -69,7 +77,8 @@ record BackupFolder(Path folder, BackupManifest manifest) {
     for (BackupFile file : manifest.files()) {
       copied += links && file.finished() ? 0 : file.bytes();
     }
-    // A store begins to refuse messages before its disk is full, and one may be running there.
+    // Keep a reserve: a store may be running on this disk, and rejects messages before the disk is
+    // full.
     FileTree.requireRoom(target, copied + Files.getFileStore(target).getTotalSpace() / SPARE);
     for (BackupFile file : manifest.files()) {
       Path from = store(folder).resolve(file.name());
@@ -90,7 +99,9 @@ record BackupFolder(Path folder, BackupManifest manifest) {
     FileTree.sync(target);
   }
 
-  /** Opens a store on a passing copy in {@code scratch}, and reads all; throws if it is damaged. */
+  /**
+   * Opens a store on a temporary copy in {@code scratch} and reads all its data. Throws if the data is damaged.
+   */
   void verify(Path scratch, StorageContext context, LongConsumer progress) throws IOException {
     try {
       copyTo(scratch, true, progress);

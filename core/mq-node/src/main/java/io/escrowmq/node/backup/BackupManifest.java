@@ -20,8 +20,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a backup says of itself, in the file {@code manifest} of its folder. While the backup is
- * made the file says only that; it is replaced in one step when everything else is on the device.
+ * The description of a backup, stored in the file {@code manifest} of its folder. During the backup
+ * the file only marks the backup as unfinished; it is replaced atomically when all other files are
+ * durable.
  *
  * <pre>
  * escrowmq-backup 1
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * end 1a2b3c4d
  * </pre>
  *
- * Every write that was acknowledged before {@code taken-at} is there.
+ * The backup contains every write that was acknowledged before {@code taken-at}.
  */
 record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
 
@@ -48,17 +49,23 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
     files = List.copyOf(files);
   }
 
-  /** Says that a backup is being made in the folder. */
+  /**
+   * Marks the folder as an unfinished backup.
+   */
   static void begin(Path folder) throws IOException {
     replace(folder, FORMAT + VERSION + "\n" + UNFINISHED + "\n");
   }
 
-  /** True if the folder is a backup's, be it finished or not. */
+  /**
+   * Whether the folder contains a backup, finished or not.
+   */
   static boolean isIn(Path folder) {
     return Files.isRegularFile(folder.resolve(FILE));
   }
 
-  /** Says that the backup is complete. */
+  /**
+   * Writes the manifest, which marks the backup as complete.
+   */
   void write(Path folder) throws IOException {
     StringBuilder text = new StringBuilder(FORMAT + VERSION + "\n");
     text.append("engine ").append(engine).append("\ntaken-at ").append(takenAt).append('\n');
@@ -71,7 +78,9 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
     replace(folder, text + END + hex(checksum(text.toString())) + "\n");
   }
 
-  /** Empty if unfinished; throws if there is none, it is damaged, or a newer server made it. */
+  /**
+   * Reads a manifest; returns empty if the backup is unfinished. Throws if the manifest is missing, damaged or from a newer server.
+   */
   static Optional<BackupManifest> read(Path folder) throws IOException {
     if (!isIn(folder)) {
       throw new BackupException(
@@ -103,7 +112,9 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
     }
   }
 
-  /** Length of all files together. */
+  /**
+   * Returns the total size of all files.
+   */
   long bytes() {
     return files.stream().mapToLong(BackupFile::bytes).sum();
   }
@@ -125,7 +136,9 @@ record BackupManifest(String engine, Instant takenAt, List<BackupFile> files) {
     return new BackupManifest(engine, takenAt, files);
   }
 
-  /** Nothing may lead out of the folder. */
+  /**
+   * Rejects a path that leads out of the folder.
+   */
   private static String below(String name) throws InvalidPathException {
     Path path = Path.of(name);
     if (path.isAbsolute() || !path.normalize().equals(path) || path.startsWith("..")) {

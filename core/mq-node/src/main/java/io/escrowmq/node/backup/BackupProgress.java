@@ -1,9 +1,13 @@
 package io.escrowmq.node.backup;
 
-/** Hears how a backup gets on, on the thread that makes it, often. */
+/**
+ * Receives the progress of a backup. Called frequently on the backup thread.
+ */
 @FunctionalInterface
 interface BackupProgress {
 
-  /** A step got this far; a {@link BackupException} ends the backup. */
+  /**
+   * Reports the progress of a step. Throwing a {@link BackupException} aborts the backup.
+   */
   void progress(BackupStep step, long done, long total);
 }

@@ -19,13 +19,13 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * Makes a store of a backup, for a server to be started on. The same engine gets the files, and
- * with them every address; any other one gets what is in them. Either is read from end to end
- * before a server can find it. One run; blocks.
+ * Restores a backup into a store on which a server can be started. For the same engine the files are copied, which preserves all positions; for any other engine the contents are copied. In both cases the store is read completely before a server can open it. Single-use and blocking.
  */
 public final class BackupRestore {
 
-  /** Ends the name of a directory that is no store yet. */
+  /**
+   * The suffix of a directory whose restore is not complete.
+   */
   private static final String UNFINISHED = "-restoring";
 
   private static final int PARTS = 10;
@@ -36,15 +36,21 @@ public final class BackupRestore {
   private final Side to;
   private final StorageContext context;
 
-  /** What there is now: all that was acknowledged before {@code takenAt}, read and compared. */
+  /**
+   * The result of a restore. The verified store contains every write acknowledged before {@code takenAt}.
+   */
   public record Restored(Instant takenAt, long records, long bytes) {}
 
-  /** A restoration that is not begun, of all that the backup has. */
+  /**
+   * Creates a restore of the whole backup, without starting it.
+   */
   public BackupRestore(Path backup, Side to, StorageContext context) {
     this(backup, Side.ONLY_SHARD, to, context);
   }
 
-  /** The same of one shard, into a store of its own, or {@link Side#ONLY_SHARD} for all of them. */
+  /**
+   * Creates a restore of one shard into its own store, or of all shards for {@link Side#ONLY_SHARD}.
+   */
   public BackupRestore(Path backup, int shard, Side to, StorageContext context) {
     this.backup = backup.toAbsolutePath().normalize();
     this.shard = shard;
@@ -53,8 +59,7 @@ public final class BackupRestore {
   }
 
   /**
-   * Restores. Throws if the backup or the target cannot be used, in which case nothing is changed,
-   * or if it broke off on the way.
+   * Runs the restore. Throws without any change if the backup or the target is unusable, and also throws if the restore is aborted.
    */
   public Restored run(StorageCopy.Progress progress) {
     try {
@@ -110,7 +115,9 @@ public final class BackupRestore {
         to.settings().options());
   }
 
-  /** Through a passing store of the backup's engine, beside the target. */
+  /**
+   * Restores through a temporary store of the backup's engine, next to the target.
+   */
   private Restored content(BackupFolder folder, StorageCopy.Progress progress) throws IOException {
     Path directory = to.settings().directory().toAbsolutePath();
     Path scratch = directory.resolveSibling(folder.manifest().engine() + UNFINISHED);
@@ -131,7 +138,9 @@ public final class BackupRestore {
     }
   }
 
-  /** Says each tenth of a copy. */
+  /**
+   * Reports the progress of a copy in steps of ten percent.
+   */
   private static LongConsumer parts(long total, StorageCopy.Progress progress) {
     long[] done = new long[1];
     return bytes -> {

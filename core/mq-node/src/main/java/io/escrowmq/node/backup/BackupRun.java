@@ -9,7 +9,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A backup that is made on a thread of its own. Thread-safe. */
+/**
+ * Runs one backup on its own thread. Thread-safe.
+ */
 final class BackupRun {
 
   private static final Logger log = LoggerFactory.getLogger(BackupRun.class);
@@ -22,7 +24,9 @@ final class BackupRun {
   private volatile BackupState state;
   private volatile boolean stopping;
 
-  /** Not begun yet; the folder does not exist. */
+  /**
+   * Creates a job without starting it. The folder must not exist.
+   */
   BackupRun(StoreBackup.Source source, Path folder, StorageContext context, boolean verify) {
     this.backup = new StoreBackup(source, folder, context, this::progress);
     this.folder = folder;
@@ -44,8 +48,7 @@ final class BackupRun {
   }
 
   /**
-   * Ends it at the next opportunity; false if that takes longer. Its thread is not interrupted,
-   * which would close the files that it reads, and those are the store's.
+   * Cancels the backup at the next opportunity; returns false on a timeout. The thread is not interrupted, because that would close the files that it is reading, which belong to the store.
    */
   boolean stop(Duration patience) {
     stopping = true;

@@ -6,14 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A backup and how far it is.
- *
- * @param id name of its folder
- * @param done how much of the step; bytes or messages, see {@link BackupStep}
- * @param total of the same; 0 if nobody knows
- * @param takenAt every write that was acknowledged before is there; once it is finished
- * @param bytes length of its files, some of which it may share with the store; once it is finished
- * @param shards that it has, if several servers share the store; once it is finished
+ * The state of a backup.
+ * @param id the name of the backup's folder
+ * @param done the progress of the step, in bytes or messages; see {@link BackupStep}
+ * @param total the total of the step in the same unit; 0 if unknown
+ * @param takenAt the backup contains every write acknowledged before this time; set when finished
+ * @param bytes the total size of the files, some of which may be shared with the store; set when finished
+ * @param shards the shards in the backup, if several servers share the store; set when finished
  */
 public record BackupState(
     String id,
@@ -31,7 +30,9 @@ public record BackupState(
     shards = List.copyOf(shards);
   }
 
-  /** Whether a backup can be used. */
+  /**
+   * The phase of a backup. Only a finished backup is usable.
+   */
   public enum Phase {
     RUNNING,
     FINISHED,

@@ -1,13 +1,23 @@
 package io.escrowmq.node.backup;
 
-/** What a backup is busy with, in this order. */
+/**
+ * The steps of a backup, in order.
+ */
 public enum BackupStep {
-  /** The engine holds on to the state of one moment. */
+  /**
+   * The engine takes a snapshot.
+   */
   SNAPSHOT,
-  /** Messages are read out of a database; counts messages. */
+  /**
+   * Messages are read from a database. Progress is counted in messages.
+   */
   MESSAGES,
-  /** Files are linked or copied; counts bytes. */
+  /**
+   * Files are linked or copied. Progress is counted in bytes.
+   */
   FILES,
-  /** A store is opened on the backup and verified; counts bytes until it is open. */
+  /**
+   * A store is opened on the backup and verified. Progress is counted in bytes until the store is open.
+   */
   VERIFICATION
 }

@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The backups of a running server: one is made at a time, each in a folder of its own in one
- * directory, and nowhere else. Thread-safe.
+ * Manages the backups of a running server. Runs one backup at a time and writes each to its own folder, always inside one backup directory. Thread-safe.
  */
 public final class Backups implements AutoCloseable {
 
@@ -40,28 +39,27 @@ public final class Backups implements AutoCloseable {
   private @Nullable BackupRun last;
   private boolean closed;
 
-  /** The directory is created when the first backup is made, if it is missing. */
+  /**
+   * Creates a manager. A missing directory is created with the first backup.
+   */
   public Backups(Path directory, StorageContext context) {
     this.directory = directory.toAbsolutePath().normalize();
     this.context = context;
   }
 
   /**
-   * Removes what a killed server left beside its store while it made a backup. What it left of the
-   * backup itself stays, and is refused where somebody wants to use it.
+   * Deletes the staging files that a server killed during a backup left in its store's directory. The unfinished backup itself is kept, and any attempt to use it is rejected.
    */
   public void clean(RunningServer server) {
     try {
       StoreBackup.clean(server.settings().storage().directory());
     } catch (IOException e) {
-      log.warn("the rest of a backup that was not finished stays: {}", e.toString());
+      log.warn("could not delete the staging files of an unfinished backup: {}", e.toString());
     }
   }
 
   /**
-   * Begins a backup in the background, in a new folder of this name, or path in the directory of
-   * backups; empty for a name made of the time. To verify it, a store is opened on it and read from
-   * end to end. Throws if it cannot be begun.
+   * Starts a backup in the background. The destination is the name of a new folder, or its path within the backup directory; if empty, the name is derived from the time. Verification opens a store on the backup and reads it completely. Throws if the backup cannot be started.
    */
   public synchronized BackupState begin(RunningServer server, Optional<String> to, boolean verify) {
     BackupRun running = last;
@@ -99,7 +97,9 @@ public final class Backups implements AutoCloseable {
     return begun;
   }
 
-  /** A backup: the last one that was begun, or one whose folder is there. */
+  /**
+   * Finds a backup: either the most recently started one, or one whose folder exists.
+   */
   public synchronized Optional<BackupState> find(String id) throws IOException {
     BackupRun run = last;
     if (run != null && run.state().id().equals(id)) {
@@ -111,7 +111,9 @@ public final class Backups implements AutoCloseable {
     return Optional.of(stateOf(id, directory.resolve(id)));
   }
 
-  /** Ends a backup that is being made, and waits until nothing is left of it. */
+  /**
+   * Cancels a running backup and waits until its files are removed.
+   */
   @Override
   public void close() {
     BackupRun run;
@@ -158,7 +160,9 @@ public final class Backups implements AutoCloseable {
     return Instant.ofEpochMilli(context.time().nowMs());
   }
 
-  /** Directly below the directory: nobody makes the server write anywhere else. */
+  /**
+   * Resolves a folder directly inside the backup directory, so that callers cannot make the server write elsewhere.
+   */
   private Path folder(String to) {
     Optional<Path> name = nameOf(to);
     if (name.isEmpty()) {

@@ -8,7 +8,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
-/** Reads files once, for their checksums and for their copies. Not thread-safe. */
+/**
+ * Copies or syncs files and computes their checksums in a single read. Not thread-safe.
+ */
 final class CheckedCopy {
 
   private static final int CHUNK_BYTES = 1 << 20;
@@ -16,12 +18,16 @@ final class CheckedCopy {
   private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
   private final LongConsumer progress;
 
-  /** {@code progress} hears the bytes of each piece, and may end it by an exception. */
+  /**
+   * Creates a copier. {@code progress} receives the size of each chunk, and may abort the copy by throwing.
+   */
   CheckedCopy(LongConsumer progress) {
     this.progress = progress;
   }
 
-  /** Copies a file to a new one and syncs that; the checksum of both. */
+  /**
+   * Copies a file to a new file, syncs the copy and returns the checksum.
+   */
   long copy(Path file, Path copy) throws IOException {
     try (FileChannel source = FileChannel.open(file, StandardOpenOption.READ);
         FileChannel target =
@@ -41,7 +47,9 @@ final class CheckedCopy {
     }
   }
 
-  /** Syncs a file; its checksum. */
+  /**
+   * Syncs a file and returns its checksum.
+   */
   long sync(Path file) throws IOException {
     try (FileChannel source = FileChannel.open(file, StandardOpenOption.READ)) {
       CRC32C checksum = new CRC32C();

@@ -13,12 +13,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Directories with everything in them. */
+/**
+ * Operations on directory trees.
+ */
 final class FileTree {
 
   private FileTree() {}
 
-  /** Creates a directory that only this account can look into. */
+  /**
+   * Creates a directory that only this account can access.
+   */
   static void createClosed(Path directory) throws IOException {
     boolean posix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
     FileAttribute<?>[] rights =
@@ -30,7 +34,9 @@ final class FileTree {
     Files.createDirectory(directory, rights);
   }
 
-  /** Creates the directories above a file that is to be. */
+  /**
+   * Creates the parent directories of a file.
+   */
   static void createParent(Path file) throws IOException {
     Path parent = file.getParent();
     if (parent != null) {
@@ -38,7 +44,9 @@ final class FileTree {
     }
   }
 
-  /** Throws {@link StorageException.Full} if not so much can be written there. */
+  /**
+   * Throws {@link StorageException.Full} if the directory's file system has less usable space.
+   */
   static void requireRoom(Path directory, long bytes) throws IOException {
     long usable = Files.getFileStore(directory).getUsableSpace();
     if (usable < bytes) {
@@ -54,7 +62,9 @@ final class FileTree {
     }
   }
 
-  /** Deletes a directory if it is there; links are deleted, not followed. */
+  /**
+   * Deletes a directory tree if it exists. Links are deleted, not followed.
+   */
   static void delete(Path root) throws IOException {
     if (Files.exists(root)) {
       List<Path> all;
@@ -67,7 +77,9 @@ final class FileTree {
     }
   }
 
-  /** Makes the names of everything in it durable, and its own. */
+  /**
+   * Makes all directory entries in the tree durable, including the entry of the root.
+   */
   static void sync(Path root) throws IOException {
     List<Path> directories;
     try (Stream<Path> walk = Files.walk(root)) {
@@ -82,7 +94,9 @@ final class FileTree {
     }
   }
 
-  /** Whether something failed for lack of room. */
+  /**
+   * Whether a failure was caused by a lack of disk space.
+   */
   static boolean isNoSpace(Exception e) {
     String text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
     return text.contains("no space left") || text.contains("quota exceeded");

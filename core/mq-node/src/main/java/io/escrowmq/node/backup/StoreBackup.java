@@ -25,18 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one backup: has the engine write the files of a store beside its own, where links cost
- * nothing, and links or copies them from there into the folder. What is in a database is copied
- * into a store of the default engine first. One run; blocks.
+ * Makes one backup. The engine writes a snapshot into a staging directory next to its own files, where hard links are cheap, and the files are then linked or copied into the backup folder. A database is first copied into a store of the default engine. Single-use and blocking.
  */
 final class StoreBackup {
 
   private static final Logger log = LoggerFactory.getLogger(StoreBackup.class);
 
-  /** In a store's directory, while a backup is made of it. */
+  /**
+   * The staging directory inside a store's directory, which exists only during a backup.
+   */
   private static final String STAGE = "backup-stage";
 
-  /** In the folder: a store made of a database, and one that is verified. */
+  /**
+   * The temporary directory inside the backup folder, used for the copy of a database and for verification.
+   */
   private static final String SCRATCH = "scratch";
 
   private final Source source;
@@ -47,7 +49,9 @@ final class StoreBackup {
   /** An open store. */
   record Source(String engine, Path directory, Snapshots snapshots) {}
 
-  /** Not begun yet; the folder does not exist, and the one above it is created if it is missing. */
+  /**
+   * Creates a backup without starting it. The folder must not exist; a missing parent is created.
+   */
   StoreBackup(Source source, Path folder, StorageContext context, BackupProgress progress) {
     this.source = source;
     this.folder = folder;
@@ -55,12 +59,16 @@ final class StoreBackup {
     this.progress = progress;
   }
 
-  /** Removes what a killed server left in its store's directory. */
+  /**
+   * Deletes the staging directory that a killed server left in its store's directory.
+   */
   static void clean(Path store) throws IOException {
     FileTree.delete(store.resolve(STAGE));
   }
 
-  /** Makes it; {@code verify} is as in {@link Backups#begin}. Nothing is left of it if it fails. */
+  /**
+   * Makes the backup, and deletes it on failure. For {@code verify}, see {@link Backups#begin}.
+   */
   BackupManifest run(boolean verify) {
     boolean done = false;
     try {
@@ -97,7 +105,7 @@ final class StoreBackup {
     try {
       FileTree.delete(folder);
     } catch (IOException e) {
-      log.warn("what there is of the backup {} stays: delete it", folder, e);
+      log.warn("could not delete the unfinished backup {}: delete it manually", folder, e);
     }
   }
 
@@ -174,7 +182,9 @@ final class StoreBackup {
     return files;
   }
 
-  /** The checksum, unless a file is linked whose content has its own: that need not be read. */
+  /**
+   * Links or copies a file and returns its checksum. Returns empty for a linked immutable file, which has its own checksums and need not be read.
+   */
   private OptionalLong placed(
       Path file, Path target, boolean finished, Count count, CheckedCopy copies)
       throws IOException {
@@ -194,7 +204,9 @@ final class StoreBackup {
     new BackupFolder(folder, made).verify(folder.resolve(SCRATCH), context, count::add);
   }
 
-  /** Bytes of a step. */
+  /**
+   * Counts and reports the bytes of one step.
+   */
   private final class Count {
     private final BackupStep step;
     private final long total;

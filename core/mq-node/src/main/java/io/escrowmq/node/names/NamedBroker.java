@@ -21,10 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** A broker's door under one of several names, with its share of the queues. Thread-safe. */
+/**
+ * The services of a broker under one of several names, restricted to that name's share of the queues. Thread-safe.
+ */
 public final class NamedBroker implements BrokerServices {
 
-  /** In this time a tool has told every name that it moves a group. */
+  /**
+   * The time within which a tool sends an offset reset to every name.
+   */
   private static final long GATHERING_MS = 1_000;
 
   private final BrokerServices broker;
@@ -50,7 +54,9 @@ public final class NamedBroker implements BrokerServices {
     this.operations = operations(broker.operations(), share, resets);
   }
 
-  /** Figures are the whole broker's under every name; groups are as far as a name has queues. */
+  /**
+   * Administration for one name. Statistics cover the whole broker; group data covers only this name's queues.
+   */
   private static Operations operations(Operations whole, Share share, ResetRelay resets) {
     return new BrokerOperations(
         new NamedDirectory(whole.groups(), share, resets),
@@ -68,13 +74,17 @@ public final class NamedBroker implements BrokerServices {
         whole.startedAtMs());
   }
 
-  /** One door for each of at least two names; the first is the broker's own. */
+  /**
+   * Creates one instance for each of at least two names. The first name is the broker's own.
+   */
   public static List<NamedBroker> of(BrokerServices broker, List<String> names) {
     return of(
         broker, names, CompletableFuture.delayedExecutor(GATHERING_MS, TimeUnit.MILLISECONDS));
   }
 
-  /** For tests: with another way to wait a moment. */
+  /**
+   * For tests: uses another delayed executor.
+   */
   static List<NamedBroker> of(BrokerServices broker, List<String> names, Executor momentLater) {
     ResetRelay resets = new ResetRelay(broker, names, momentLater);
     List<NamedBroker> doors = new ArrayList<>();
@@ -84,17 +94,23 @@ public final class NamedBroker implements BrokerServices {
     return List.copyOf(doors);
   }
 
-  /** The routes of a broker with these doors. */
+  /**
+   * Returns the routes of a broker with these names.
+   */
   public static Routes routes(BrokerServices broker, List<NamedBroker> doors) {
     return new NamedRoutes(broker, doors);
   }
 
-  /** Says under which address clients reach this name. */
+  /**
+   * Sets the address at which clients reach this name.
+   */
   public void advertise(InetSocketAddress resolved) {
     identity = identity.at(resolved);
   }
 
-  /** Says under which address the clients of a protocol reach this name. */
+  /**
+   * Sets the address at which the clients of a protocol reach this name.
+   */
   public void advertise(String protocol, InetSocketAddress resolved) {
     identity = identity.with(protocol, resolved);
   }
@@ -129,7 +145,9 @@ public final class NamedBroker implements BrokerServices {
     return offsets;
   }
 
-  /** Whichever name is asked: an instance reads the queues by the numbers of the broker itself. */
+  /**
+   * The same for every name, because stream instances use the broker's own queue numbers.
+   */
   @Override
   public StreamServices streams() {
     return broker.streams();

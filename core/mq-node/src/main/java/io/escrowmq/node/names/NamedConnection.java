@@ -6,7 +6,9 @@ import io.escrowmq.spi.protocol.security.Caller;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** A client's connection to the listener of one name: what is pushed there names its queues. */
+/**
+ * A client's connection to the listener of one name. Translates the queue numbers in pushed requests.
+ */
 record NamedConnection(ClientConnection connection, Share share) implements ClientConnection {
 
   @Override

@@ -11,7 +11,9 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Consuming from one name's share of the queues. */
+/**
+ * Consumption from one name's share of the queues.
+ */
 record NamedConsuming(BrokerServices broker, Share share) implements ConsumeServices {
 
   @Override
@@ -60,7 +62,9 @@ record NamedConsuming(BrokerServices broker, Share share) implements ConsumeServ
     return new NamedHandover(broker.consuming().handover(), share);
   }
 
-  /** Of this name's queues. */
+  /**
+   * Handover of this name's queues.
+   */
   private record NamedHandover(QueueHandover whole, Share share) implements QueueHandover {
 
     @Override

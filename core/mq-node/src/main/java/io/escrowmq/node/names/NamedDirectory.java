@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Groups with those of their members that came in by this name's listener. */
+/**
+ * The group directory for one name. Lists only the members connected through this name's listener.
+ */
 record NamedDirectory(GroupDirectory all, Share share, ResetRelay resets)
     implements GroupDirectory {
 
@@ -74,7 +76,9 @@ record NamedDirectory(GroupDirectory all, Share share, ResetRelay resets)
     return all.readRules();
   }
 
-  /** In this name's share of the queues. */
+  /**
+   * Group offsets in this name's share of the queues.
+   */
   private record NamedProgress(GroupProgress whole, Share share, ResetRelay resets)
       implements GroupProgress {
 
@@ -111,7 +115,9 @@ record NamedDirectory(GroupDirectory all, Share share, ResetRelay resets)
     }
   }
 
-  /** The protocol's own connection, if it is one of this name. */
+  /**
+   * Returns the protocol's own connection if the connection belongs to this name.
+   */
   private Optional<ClientConnection> mine(ClientConnection connection) {
     return connection instanceof NamedConnection named && named.share().equals(share)
         ? Optional.of(named.connection())

@@ -7,7 +7,9 @@ import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Subscription;
 import java.util.List;
 
-/** Clients that come in by the listener of one name. */
+/**
+ * Registers the clients that connect through the listener of one name.
+ */
 record NamedGroups(BrokerServices broker, Share share) implements GroupServices {
 
   @Override

@@ -6,14 +6,18 @@ import io.escrowmq.spi.protocol.SendRequest;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** Transactions of several messages for one name's share of the queues. */
+/**
+ * Multi-message transactions for one name's share of the queues.
+ */
 final class NamedJoint implements JointServices {
 
   private final BrokerServices broker;
   private final Share share;
   private final UnaryOperator<SendRequest> inner;
 
-  /** {@code inner} turns a request into the one that the broker behind the names sees. */
+  /**
+   * Creates an instance. {@code inner} translates a request for the underlying broker.
+   */
   NamedJoint(BrokerServices broker, Share share, UnaryOperator<SendRequest> inner) {
     this.broker = broker;
     this.share = share;

@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Offsets in one name's share of the queues. A message is found by its address under any name; by
- * key or id only under its own, because tools ask every name and show what each answers.
+ * Offsets in one name's share of the queues. A lookup by position finds a message under any name. A lookup by key or id finds it only under its own name, because tools query every name and show all results.
  */
 record NamedOffsets(BrokerServices broker, Share share) implements OffsetServices {
 
@@ -75,7 +74,9 @@ record NamedOffsets(BrokerServices broker, Share share) implements OffsetService
         continuation);
   }
 
-  /** For people: the number that the queue has under its own name. */
+  /**
+   * For display, gives the message the queue number that it has under its own name.
+   */
   private Message whereverItIs(Message message) {
     if (share.has(message.queueId())) {
       return share.shown(message);

@@ -41,7 +41,9 @@ record NamedPopping(PopServices whole, Share share) implements PopServices {
     return whole.peek(inner(request)).thenApply(this::shown);
   }
 
-  /** Requests that want any queue of any name count for each of them. */
+  /**
+   * A request for any queue counts for every name.
+   */
   @Override
   public int waiting(String consumerGroup, String topic, int queue) {
     return whole.waiting(consumerGroup, topic, innerQueue(queue));

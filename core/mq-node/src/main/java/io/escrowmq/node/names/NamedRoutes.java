@@ -6,7 +6,9 @@ import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.List;
 
-/** Every topic is at every name, if only with no queue there: tools ask them all. */
+/**
+ * Routes that list every topic under every name, even if the name has no queue of the topic, because tools query all names.
+ */
 final class NamedRoutes implements Routes {
 
   private final BrokerServices broker;

@@ -40,7 +40,9 @@ final class NamedSending implements SendServices {
     return broker.sending().sendByHand(inner(request)).thenApply(this::shown);
   }
 
-  /** The keys are those of the broker behind, whatever name is asked. */
+  /**
+   * Keys are shared by all names, because they belong to the underlying broker.
+   */
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
     return broker
@@ -91,9 +93,11 @@ final class NamedSending implements SendServices {
     return joint;
   }
 
-  /** The request as the broker behind sees it. */
+  /**
+   * Translates a request for the underlying broker.
+   */
   SendRequest inner(SendRequest request) {
-    // What a producer wants, it wants of every broker.
+    // A producer's queue count for a new topic applies to each name.
     int queuesOfNewTopic = request.defaultTopicQueues() * share.count();
     return request.toBuilder()
         .newTopic(request.defaultTopic(), queuesOfNewTopic)
@@ -101,7 +105,9 @@ final class NamedSending implements SendServices {
         .build();
   }
 
-  /** Where the choice is the broker's, one of this name's queues. */
+  /**
+   * Returns the underlying queue number. If the broker may choose, picks one of this name's queues.
+   */
   private int innerQueue(SendRequest request) {
     if (request.topic().equals(SagaDesk.TOPIC)
         && broker.topics().route(request.topic()).filter(NamedTopics::isShared).isPresent()) {

@@ -7,7 +7,9 @@ import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.util.List;
 import java.util.Optional;
 
-/** Topics with one name's share of their queues; each of the names is a routable topic, too. */
+/**
+ * Topics with one name's share of their queues. Each name is also a routable topic.
+ */
 record NamedTopics(BrokerServices broker, Share share, List<String> names)
     implements TopicServices {
 
@@ -17,7 +19,8 @@ record NamedTopics(BrokerServices broker, Share share, List<String> names)
     if (found.isEmpty() && names.contains(topic)) {
       return Optional.of(TopicConfig.of(topic, share.of(1)));
     }
-    // Every name takes starts of sagas: a transaction has chosen its broker by its first message.
+    // Every name accepts saga starts, because a transaction's first message has already determined
+    // its broker.
     return found.map(it -> isShared(it) ? Share.withQueues(it, share.of(1), 1) : share.shown(it));
   }
 
@@ -31,7 +34,9 @@ record NamedTopics(BrokerServices broker, Share share, List<String> names)
     return broker.topics().configured(topic).map(share::shown);
   }
 
-  /** A topic has as many queues under each name: tools ask every broker for the same. */
+  /**
+   * Gives the topic the requested number of queues under each name, because tools send the same request to every broker.
+   */
   @Override
   public void createOrUpdate(TopicConfig topic) {
     Optional<TopicConfig> now = broker.topics().route(topic.name());

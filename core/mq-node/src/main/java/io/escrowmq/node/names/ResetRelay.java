@@ -12,18 +12,15 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /**
- * Tells each member once that its group was moved, whatever the number of broker names. Tools move
- * a group under one name after the other, and a client takes ten seconds for each message about it
- * and lets the next one wait on a thread that its answers need: with as many such messages as it
- * has processors it stands still. (Seen in the push client 5.5.0, {@code
- * MQClientInstance.resetOffset}.) So what the names say is gathered until all of them spoke, or for
- * a moment. Thread-safe.
+ * Sends each member one offset reset notification, regardless of the number of broker names. Tools reset a group under one name after another. A client takes ten seconds per notification and blocks the next notification on a thread that its responses need, so it stalls once it has as many notifications as processors (seen in the push client 5.5.0, {@code MQClientInstance.resetOffset}). The resets are therefore collected until every name has reported or a short timeout expires. Thread-safe.
  */
 final class ResetRelay {
 
   private record Key(String consumerGroup, String topic) {}
 
-  /** What was said since the last message about it, by the index of the name. */
+  /**
+   * The offsets collected since the last notification, by the index of the name.
+   */
   private static final class Round {
     private final Map<Integer, Map<QueueId, Long>> parts = new TreeMap<>();
   }
@@ -33,14 +30,18 @@ final class ResetRelay {
   private final Executor momentLater;
   private final Map<Key, Round> waiting = new HashMap<>();
 
-  /** {@code momentLater} runs what it is given after the time in which a tool asks every name. */
+  /**
+   * Creates a coalescer. {@code momentLater} runs a task after the time that a tool needs to contact every name.
+   */
   ResetRelay(BrokerServices broker, List<String> names, Executor momentLater) {
     this.broker = broker;
     this.names = List.copyOf(names);
     this.momentLater = momentLater;
   }
 
-  /** The group was moved in queues of one name, which have the numbers that it gives them. */
+  /**
+   * Adds a reset of one name's queues, given by that name's queue numbers.
+   */
   void add(int index, String consumerGroup, String topic, Map<QueueId, Long> offsets) {
     Key key = new Key(consumerGroup, topic);
     Round round;
@@ -88,7 +89,7 @@ final class ResetRelay {
           elsewhere.put(names.get(index), offsets);
         }
       });
-      // One that is deaf now closes, and reads its offset again when it comes back.
+      // A client that misses the push is closing, and reads its offset again when it reconnects.
       boolean _ =
           client
               .connection()

@@ -14,19 +14,18 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Which queues a name has: of a topic's queues every {@code count}-th, beginning with {@code
- * index}, numbered from 0. So a topic that grows keeps the numbers of the queues that it had.
- * Messages carry the address under which clients reach the name, and go back there.
+ * Maps the broker's queues to the queues of one name. A name has every {@code count}-th queue of a topic, starting at {@code index} and renumbered from 0, so existing queues keep their numbers when a topic grows. Messages carry the name's address as their store host, so that clients send them back there.
  */
 record Share(int index, int count, Supplier<InetSocketAddress> address) {
 
   /**
-   * Queues of other names, where a message has to be told with one, are numbered from here on. No
-   * topic has so many.
+   * The base for numbering another name's queue when a message of that queue has to be shown. No topic has this many queues.
    */
   static final int FOREIGN = 1 << 24;
 
-  /** The broker's number of a queue that this name has. */
+  /**
+   * Returns the broker's number for a queue of this name.
+   */
   int inner(int shown) {
     return shown >= FOREIGN ? shown - FOREIGN : shown * count + index;
   }
@@ -35,7 +34,9 @@ record Share(int index, int count, Supplier<InetSocketAddress> address) {
     return new QueueId(shown.topic(), inner(shown.queue()));
   }
 
-  /** The number under which this name shows one of the broker's queues. */
+  /**
+   * Returns this name's number for a queue of the broker.
+   */
   int shown(int inner) {
     return inner % count == index ? inner / count : FOREIGN + inner;
   }
@@ -48,12 +49,16 @@ record Share(int index, int count, Supplier<InetSocketAddress> address) {
     return inner.queue() % count == index;
   }
 
-  /** How many of so many queues this name has. */
+  /**
+   * Returns how many of a topic's queues belong to this name.
+   */
   int of(int queues) {
     return (queues - index + count - 1) / count;
   }
 
-  /** A topic as this name shows it; it may have no queue here. */
+  /**
+   * Returns a topic as seen under this name, possibly with no queues.
+   */
   TopicConfig shown(TopicConfig topic) {
     return withQueues(topic, of(topic.readQueues()), of(topic.writeQueues()));
   }
@@ -69,7 +74,9 @@ record Share(int index, int count, Supplier<InetSocketAddress> address) {
         topic.attributes());
   }
 
-  /** So many queues that this name has as many as wanted; as it is now if that is so already. */
+  /**
+   * Returns the total number of queues that gives this name the requested number. Keeps the current total if it already does.
+   */
   int total(int wantedHere, int now) {
     return of(now) == wantedHere ? now : wantedHere * count;
   }
@@ -90,7 +97,9 @@ record Share(int index, int count, Supplier<InetSocketAddress> address) {
     return inner.stream().filter(this::has).map(this::shown).collect(Collectors.toSet());
   }
 
-  /** What this name has of a table by queue. */
+  /**
+   * Returns the entries for this name's queues, with translated queue numbers.
+   */
   <T> Map<QueueId, T> shown(Map<QueueId, T> inner) {
     Map<QueueId, T> mine = new LinkedHashMap<>();
     inner.forEach((queue, value) -> {
@@ -101,7 +110,9 @@ record Share(int index, int count, Supplier<InetSocketAddress> address) {
     return mine;
   }
 
-  /** The same of a table of tables. */
+  /**
+   * Translates each inner map to this name's queues.
+   */
   <T> Map<String, Map<QueueId, T>> shownByName(Map<String, Map<QueueId, T>> inner) {
     Map<String, Map<QueueId, T>> mine = new TreeMap<>();
     inner.forEach((name, table) -> mine.put(name, shown(table)));

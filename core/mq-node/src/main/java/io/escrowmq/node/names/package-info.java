@@ -1,8 +1,5 @@
 /**
- * One broker under several names: clients and tools see as many brokers as there are names, each
- * with its own listener and its own share of every topic's queues. Behind them is one broker and
- * one store, so nothing moves when names come or go: a queue is only called otherwise. Start at
- * {@link io.escrowmq.node.names.NamedBroker}.
+ * One broker under several names. Clients and tools see one broker per name, each with its own listener and its own share of every topic's queues. All names share one broker and one store, so adding or removing a name moves no data and only renumbers queues. Start at {@link io.escrowmq.node.names.NamedBroker}.
  */
 @NullMarked
 package io.escrowmq.node.names;

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a step's service is asked. Its number is part of tokens: new ones go to the end. */
+/**
+ * The action that a command requests from a step's service. Its name is part of tokens and messages, and must not change.
+ */
 public enum Action {
   COMPOSE(StepState.COMPOSING),
   DO(StepState.DOING),
@@ -21,7 +23,9 @@ public enum Action {
     this.meanwhile = meanwhile;
   }
 
-  /** That which a step in this state waits to have answered. */
+  /**
+   * Returns the action whose reply a step in this state waits for.
+   */
   static Optional<Action> during(StepState state) {
     for (Action action : ALL) {
       if (action.meanwhile == state) {
@@ -31,7 +35,9 @@ public enum Action {
     return Optional.empty();
   }
 
-  /** As messages have it. */
+  /**
+   * Returns the name that messages use.
+   */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -7,27 +7,30 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Names that follow from texts. Stateless. */
+/**
+ * Derives ids from strings. Stateless.
+ */
 public final class Digests {
   private static final int BYTES = 16;
 
   private Digests() {}
 
-  /** A name and a key have one saga at a time in a store. No two stores have the same id. */
+  /**
+   * Returns the id of the saga with this name and key, of which a store has one at a time. The id differs between stores.
+   */
   public static String sagaId(String storeSecret, String saga, String key) {
     return of(storeSecret, "saga", saga, key);
   }
 
   /**
-   * Half of a SHA-256 in hexadecimal digits. If one of the texts is secret, nobody else can make
-   * it.
+   * Returns half of a SHA-256 digest in hexadecimal. If one of the strings is secret, the result cannot be computed without it.
    */
   public static String of(String... texts) {
     MessageDigest digest;
     try {
       digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("the Java runtime lacks SHA-256", e);
     }
     for (String text : texts) {
       byte[] bytes = text.getBytes(UTF_8);

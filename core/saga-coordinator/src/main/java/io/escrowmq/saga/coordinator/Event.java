@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A message of the topic {@link SagaDesk#TOPIC}. Commands and answers are JSON as their senders
- * wrote it.
+ * A message of the topic {@link SagaDesk#TOPIC}. Commands and replies are JSON exactly as their senders wrote it.
  */
 public sealed interface Event {
-  /** Those to which its sender has something sent. */
+  /**
+   * Returns the topics to which this event causes messages to be sent on its sender's behalf.
+   */
   List<String> topics();
 
   /**
-   * Begins a saga.
-   *
-   * @param commands by the names of their steps; none for those that are composed or left out
-   * @param input what composed commands are made of
-   * @param digest of the whole message
+   * Starts a saga.
+   * @param commands the commands by step name; absent for steps that are composed or left out
+   * @param input the input from which composed commands are built
+   * @param digest the digest of the whole message
    */
   record Start(
       String saga,
@@ -47,12 +47,10 @@ public sealed interface Event {
   }
 
   /**
-   * What a service says to a command.
-   *
-   * @param text JSON if it is done, else the reason
-   * @param followUp if it is done: it wants to be confirmed. If it is refused: it wants to be
-   *     undone all the same
-   * @param step the name of that for which it has composed a command; else empty
+   * A service's reply to a command.
+   * @param text JSON if the step is done, otherwise the reason
+   * @param followUp if the step is done, whether it needs a confirmation; if it is refused, whether it must be undone anyway
+   * @param step the name of the step for which a command was composed; otherwise empty
    */
   record Answer(Token token, Result result, String text, boolean followUp, String step)
       implements Event {
@@ -62,7 +60,9 @@ public sealed interface Event {
     }
   }
 
-  /** The three answers. */
+  /**
+   * The three kinds of replies.
+   */
   enum Result {
     DONE,
     REFUSED,

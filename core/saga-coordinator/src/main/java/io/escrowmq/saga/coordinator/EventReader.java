@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads starts and answers ({@code docs/formats/sagas.md}). Stateless. */
+/**
+ * Parses start messages and replies ({@code docs/formats/sagas.md}). Stateless.
+ */
 public final class EventReader {
   /**
-   * Of a whole message, unpacked. With the bounds below, what one event causes fits into a batch.
+   * The maximum size of a whole message after decompression. Together with the limits below, it ensures that the effects of one event fit into a batch.
    */
   private static final int MOST_BYTES = 1 << 20;
 
@@ -37,10 +39,9 @@ public final class EventReader {
   private EventReader() {}
 
   /**
-   * Reads the body of a message.
-   *
-   * @param systemFlag says whether it is compressed
-   * @throws IllegalArgumentException with what is wrong
+   * Parses the body of a message.
+   * @param systemFlag the message's system flag, which says whether the body is compressed
+   * @throws IllegalArgumentException with a description of the problem
    */
   public static Event read(ByteBuffer body, int systemFlag) {
     String text = text(body, (systemFlag & MessageFormat.FLAG_COMPRESSED) != 0);
@@ -51,9 +52,8 @@ public final class EventReader {
   }
 
   /**
-   * What an operator typed as an answer, without blanks around it.
-   *
-   * @throws IllegalArgumentException if it is no JSON
+   * Validates a reply that an operator typed, and returns it without surrounding whitespace.
+   * @throws IllegalArgumentException if it is not JSON
    */
   public static String answerByHand(String json) {
     return SagaJson.single("the answer", json);
@@ -79,7 +79,7 @@ public final class EventReader {
     try {
       return ByteBuffer.wrap(Packing.ZLIB.prefix(body, MOST_BYTES + 1));
     } catch (IOException e) {
-      throw new IllegalArgumentException("the message cannot be unpacked", e);
+      throw new IllegalArgumentException("the message cannot be decompressed", e);
     }
   }
 
@@ -138,7 +138,9 @@ public final class EventReader {
         Digests.of(text.strip()));
   }
 
-  /** Half a pair has no bytes in UTF-8: two keys would be one. */
+  /**
+   * Whether the code point is a control character or an unpaired surrogate. UTF-8 cannot encode the latter, so two different keys would become equal.
+   */
   private static boolean isNoLetter(int codePoint) {
     return Character.isISOControl(codePoint) || Character.getType(codePoint) == Character.SURROGATE;
   }

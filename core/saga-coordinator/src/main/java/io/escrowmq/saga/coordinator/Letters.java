@@ -6,18 +6,21 @@ import io.escrowmq.spi.protocol.sagas.StepState;
 import java.util.Locale;
 import java.util.StringJoiner;
 
-/** Writes the messages that sagas send ({@code docs/formats/sagas.md}). Stateless. */
+/**
+ * Builds the messages that sagas send ({@code docs/formats/sagas.md}). Stateless.
+ */
 public final class Letters {
-  /** Of the answers in a request to compose. */
+  /**
+   * The maximum total size of the replies in a compose request.
+   */
   private static final int MOST_ANSWER_BYTES = 512 << 10;
 
   private Letters() {}
 
   /**
-   * A message to be sent.
-   *
-   * @param tag the action, or how the saga ended
-   * @param keys by which people find it, with blanks between them
+   * A message to send.
+   * @param tag the action, or the way in which the saga ended
+   * @param keys the keys by which operators find the message, separated by spaces
    */
   public record Letter(String topic, String tag, String keys, String body) {}
 
@@ -54,7 +57,9 @@ public final class Letters {
     return letter(saga, step.name(), action.word(), body);
   }
 
-  /** Not those of steps beside it: whether they are there would be chance. */
+  /**
+   * Adds the replies of earlier stages. Parallel steps are excluded, because the presence of their replies would depend on timing.
+   */
   private static void addAnswers(StringBuilder body, Saga saga, Step step, Payloads payloads) {
     StringJoiner answers = new StringJoiner(",", "{", "}");
     StringJoiner tooLarge = new StringJoiner(",", "[", "]");

@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where inputs, commands and answers are kept, as JSON. They may be large, and few turns need them.
+ * Provides the stored inputs, commands and replies, as JSON. They are kept apart from the saga because they may be large, and few transitions need them.
  */
 @FunctionalInterface
 public interface Payloads {
-  /** That with one of the keys below. */
+  /**
+   * Returns the payload with one of the keys below.
+   */
   Optional<String> find(String key);
 
   static String input(String sagaId) {
@@ -24,7 +26,9 @@ public interface Payloads {
     return sagaId + "/" + step + "/answer";
   }
 
-  /** All that a saga may have. */
+  /**
+   * Returns all keys that a saga may have.
+   */
   static List<String> keysOf(Saga saga) {
     List<String> keys = new ArrayList<>(List.of(input(saga.id())));
     for (int step = 0; step < saga.stepCount(); step++) {

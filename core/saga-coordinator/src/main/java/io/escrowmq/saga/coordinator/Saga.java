@@ -10,11 +10,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A saga without its commands and answers: what its row has. Only a {@link Turn} changes it. For
- * one thread at a time.
+ * The state of a saga as stored in its row, without its commands and replies. Only a {@link Turn} changes it. Not thread-safe.
  */
 public final class Saga {
-  /** A time that does not come. */
+  /**
+   * A time that is never reached.
+   */
   public static final long NEVER = Long.MAX_VALUE;
 
   private static final int FAILING_FROM = 10;
@@ -27,28 +28,35 @@ public final class Saga {
   Phase phase = Phase.DOING;
   long endedAtMs;
 
-  /** The earliest time for which it has a timer. */
+  /**
+   * The earliest time for which a timer is set.
+   */
   long wakeAtMs = NEVER;
 
-  /** At which it turned back, and why; both empty if it did not. */
+  /**
+   * The step at which the saga turned back, and the reason; both are empty if it did not turn back.
+   */
   String causeStep = "";
 
   String cause = "";
   SagaDetails.@Nullable Proposal proposal;
 
-  /** Whether it is on record that another start had its key. */
+  /**
+   * Whether a conflicting start with the same key has been recorded.
+   */
   boolean contradicted;
 
   /**
-   * What never changes.
-   *
-   * @param secret of which tokens and the ids of steps are made
-   * @param digest of its start
+   * The immutable part of a saga.
+   * @param secret the secret from which tokens and step ids are derived
+   * @param digest the digest of the start message
    */
   record Origin(
       String id, String name, String key, String secret, String digest, long startedAtMs) {}
 
-  /** The names are stored. */
+  /**
+   * The names are stored, and must not change.
+   */
   enum Phase {
     DOING,
     CONFIRMING,
@@ -70,7 +78,9 @@ public final class Saga {
     return steps.size();
   }
 
-  /** An estimate from above of the size of its row. */
+  /**
+   * Returns an upper bound of the size of the saga's row.
+   */
   public int mostRowBytes() {
     int characters = 500 + 200 * steps.size() + cause.length();
     for (SagaDetails.Note note : notes) {
@@ -96,7 +106,9 @@ public final class Saga {
     };
   }
 
-  /** When it started, or once it has ended, when that was. */
+  /**
+   * Returns the start time of an open saga, or the end time of an ended one.
+   */
   public long listedAtMs() {
     return isOpen() ? origin.startedAtMs() : endedAtMs;
   }
@@ -105,7 +117,9 @@ public final class Saga {
     return phase != Phase.COMPLETE && phase != Phase.UNDONE;
   }
 
-  /** The steps that wait for an answer; all are of one stage. */
+  /**
+   * Returns the steps that wait for a reply. They all belong to one stage.
+   */
   List<Step> asked() {
     return steps.stream().filter(Step::isAsked).toList();
   }
@@ -121,7 +135,9 @@ public final class Saga {
     return text.length() <= LONGEST_TEXT ? text : text.substring(0, LONGEST_TEXT) + "...";
   }
 
-  /** One that was made by a clock which has been put back since counts no more. */
+  /**
+   * Returns the proposal that is valid at the given time. A proposal that was made before the clock was set back is no longer valid.
+   */
   Optional<SagaDetails.Proposal> proposalAt(long nowMs) {
     return Optional.ofNullable(proposal)
         .filter(it -> isOpen() && nowMs >= it.atMs() && nowMs < it.untilMs());

@@ -44,7 +44,7 @@ final class SagaJson {
 
   private static Map<String, Object> members(String what, JsonParser parser, char[] source) {
     if (parser.currentToken() != JsonToken.START_OBJECT) {
-      throw new IllegalArgumentException(what + " is no object of JSON");
+      throw new IllegalArgumentException(what + " is not a JSON object");
     }
     Map<String, Object> members = new LinkedHashMap<>();
     while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
@@ -80,7 +80,9 @@ final class SagaJson {
     };
   }
 
-  /** One value of any kind, without blanks around it. */
+  /**
+   * Parses one value of any kind, and returns it without surrounding whitespace.
+   */
   static String single(String what, String json) {
     char[] source = json.toCharArray();
     return read(what, source, parser -> raw(parser, source).strip());
@@ -94,11 +96,11 @@ final class SagaJson {
       }
       T value = reader.apply(parser);
       if (parser.nextToken() != null) {
-        throw new IllegalArgumentException(what + " goes on after its JSON has ended");
+        throw new IllegalArgumentException(what + " has more content after the end of its JSON");
       }
       return value;
     } catch (JacksonException e) {
-      throw new IllegalArgumentException(what + " is no JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException(what + " is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -110,7 +112,9 @@ final class SagaJson {
     return new String(source, from, to - from);
   }
 
-  /** A text as a string of JSON. */
+  /**
+   * Encodes a text as a JSON string.
+   */
   static String quote(String text) {
     StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
     JsonStringEncoder.getInstance().quoteAsString(text, quoted);

@@ -8,7 +8,9 @@ import io.escrowmq.spi.protocol.sagas.StepState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A saga as the value of a row ({@code docs/formats/sagas.md}). Stateless. */
+/**
+ * Encodes and decodes a saga as the value of a row ({@code docs/formats/sagas.md}). Stateless.
+ */
 public final class SagaRow {
   private static final int VERSION = 1;
 
@@ -56,9 +58,8 @@ public final class SagaRow {
   }
 
   /**
-   * Reads what {@link #write} wrote.
-   *
-   * @throws IllegalStateException if a newer server wrote it in another way
+   * Reads a row that {@link #write} wrote.
+   * @throws IllegalStateException if a newer server wrote it in a newer format
    */
   public static Saga read(byte[] row) {
     ByteReader in = ByteReader.ofRow("a saga", row);

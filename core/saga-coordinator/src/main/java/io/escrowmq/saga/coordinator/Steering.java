@@ -11,21 +11,21 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What an operator's wish does to a saga.
- *
- * @param secondWithin how long a proposal waits; empty if one operator is enough
+ * Applies an operator's action to a saga.
+ * @param secondWithin how long a proposal waits for a second operator; empty if one operator is enough
  */
 public record Steering(Turn turn, Optional<Duration> secondWithin) {
   private static final int LONGEST_ANSWER = 8_192;
 
   /**
-   * What came of it.
-   *
-   * @param effects empty if it was refused; then the saga is as it was
+   * The result of an action.
+   * @param effects empty if the action was rejected, in which case the saga is unchanged
    */
   public record Steered(SagaDesk.Verdict verdict, Optional<Turn.Effects> effects) {}
 
-  /** Does, proposes or refuses a wish that was {@link #checked}. */
+  /**
+   * Applies, proposes or rejects an action that has passed {@link #checked}.
+   */
   public Steered steer(SagaWish wish, String operator, String reason) {
     Optional<SagaDesk.Verdict.Refused> refusal = refusal(wish).or(() -> objection(wish, operator));
     if (refusal.isPresent()) {
@@ -47,9 +47,8 @@ public record Steering(Turn turn, Optional<Duration> secondWithin) {
   }
 
   /**
-   * The wish as it is compared and kept.
-   *
-   * @throws IllegalArgumentException if it means nothing
+   * Validates an action, and returns the normalized form that is compared and stored.
+   * @throws IllegalArgumentException if the action is invalid
    */
   public static SagaWish checked(SagaWish wish) {
     if (wish.kind().answers() == wish.step().isEmpty()) {
@@ -60,14 +59,16 @@ public record Steering(Turn turn, Optional<Duration> secondWithin) {
       throw new IllegalArgumentException(
           "'done' needs an answer of up to "
               + LONGEST_ANSWER
-              + " characters of JSON, be it null; nothing else has one");
+              + " characters of JSON, which may be null; no other action has one");
     }
     return done
         ? new SagaWish(wish.kind(), wish.step(), EventReader.answerByHand(wish.answer()))
         : wish;
   }
 
-  /** That which still fits the saga. */
+  /**
+   * Returns the pending proposal if it still applies to the saga.
+   */
   private Optional<SagaDetails.Proposal> proposal() {
     return turn.saga.proposalAt(turn.nowMs).filter(it -> refusal(it.wish()).isEmpty());
   }
@@ -81,13 +82,13 @@ public record Steering(Turn turn, Optional<Duration> secondWithin) {
       case WITHDRAW ->
           turn.saga.proposalAt(turn.nowMs).isPresent()
               ? Optional.empty()
-              : refused("nothing is proposed about the saga", "Look at it again.");
+              : refused("nothing is proposed about the saga", "Check the saga's state again.");
       case TURN_BACK ->
           turn.saga.asked().getFirst().hasTimeLimit()
               ? Optional.empty()
               : refused(
-                  "the saga turns back already, waits for the word of its pivot, or is past its last way back",
-                  "Have it retried, or answer for its step by hand.");
+                  "the saga is already turning back, waits for the final reply of its" + " pivot, or can no longer turn back",
+                  "Retry the saga, or answer for its step manually.");
       case DONE, REFUSED, UNDONE, CONFIRMED ->
           step(wish).isPresent()
               ? Optional.empty()
@@ -116,7 +117,9 @@ public record Steering(Turn turn, Optional<Duration> secondWithin) {
         .findFirst();
   }
 
-  /** What the four-eyes rule says against it. */
+  /**
+   * Returns the rejection that the four-eyes rule requires, if any.
+   */
   private Optional<SagaDesk.Verdict.Refused> objection(SagaWish wish, String operator) {
     SagaDetails.Proposal first = proposal().orElse(null);
     if (first == null || secondWithin.isEmpty() || !wish.kind().decides()) {
@@ -127,12 +130,12 @@ public record Steering(Turn turn, Optional<Duration> secondWithin) {
           first.operator()
               + " proposed something else: "
               + (words(first.wish()) + " " + first.wish().answer()).strip(),
-          "Ask for exactly the same, or withdraw that first.");
+          "Request exactly the same action, or withdraw that proposal first.");
     }
     return first.operator().equals(operator)
         ? refused(
-            operator + " proposed this already; it takes another operator",
-            "Somebody else has to ask for the same before "
+            operator + " proposed this already; a second operator must confirm it",
+            "Another operator must request the same action before "
                 + Instant.ofEpochMilli(first.untilMs())
                 + ".")
         : Optional.empty();

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** A step of a saga, as far as it has come. Only a {@link Turn} changes it. */
+/**
+ * The current state of one step of a saga. Only a {@link Turn} changes it.
+ */
 final class Step {
   private static final long PARKED_AFTER_MS = Duration.ofDays(3).toMillis();
 
@@ -14,25 +16,39 @@ final class Step {
   final Set<Mark> marks = EnumSet.noneOf(Mark.class);
   StepState state;
 
-  /** When it was first asked what it is asked now; composing counts as part of doing. */
+  /**
+   * When the step's current action was first requested. Composing counts as part of doing.
+   */
   long sinceMs;
 
-  /** When that is sent again. */
+  /**
+   * When the current command is sent again.
+   */
   long sendAtMs;
 
   int failures;
 
-  /** The names are stored. */
+  /**
+   * The names are stored, and must not change.
+   */
   enum Mark {
-    /** It failed and was not sent since: further failures are repetitions. */
+    /**
+     * The step failed and has not been resent since, so further failures are duplicates.
+     */
     RESTING,
     PARKED,
-    /** Its service has said "done". */
+    /**
+     * The step's service has replied "done".
+     */
     ANSWERED,
     WANTS_CONFIRMATION,
-    /** An operator has answered for it. */
+    /**
+     * An operator has replied for the step.
+     */
     BY_HAND,
-    /** A conflict about it is on record. */
+    /**
+     * A conflict has been recorded for the step.
+     */
     CONTRADICTED
   }
 
@@ -50,12 +66,16 @@ final class Step {
     return marks.contains(mark);
   }
 
-  /** Whether it waits for an answer. */
+  /**
+   * Whether the step waits for a reply.
+   */
   boolean isAsked() {
     return Action.during(state).isPresent();
   }
 
-  /** Whether "done" or "refused" is what it waits for. */
+  /**
+   * Whether the step waits for "done" or "refused".
+   */
   boolean isUndecided() {
     return state == StepState.DOING || state == StepState.SETTLING;
   }
@@ -68,17 +88,23 @@ final class Step {
     return mayRefuse() && (state == StepState.COMPOSING || state == StepState.DOING);
   }
 
-  /** When its time is over, or it is parked. */
+  /**
+   * Returns the time at which the step's time limit expires or, without a limit, at which the step is parked.
+   */
   long patienceEndsMs() {
     return sinceMs + (hasTimeLimit() ? plan.withinMs() : PARKED_AFTER_MS);
   }
 
-  /** When something happens to it without an answer. */
+  /**
+   * Returns the time of the step's next timer action if no reply arrives.
+   */
   long dueMs() {
     return isAsked() && !has(Mark.PARKED) ? Math.min(sendAtMs, patienceEndsMs()) : Saga.NEVER;
   }
 
-  /** Goes on to another state, in which nothing has failed. */
+  /**
+   * Moves to another state and resets the failures.
+   */
   void become(StepState next) {
     state = next;
     failures = 0;

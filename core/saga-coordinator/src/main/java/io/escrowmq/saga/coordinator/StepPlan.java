@@ -1,14 +1,15 @@
 package io.escrowmq.saga.coordinator;
 
 /**
- * What the start of a saga says of a step.
- *
- * @param stage from 0; steps with one number run side by side
- * @param composed true if its command is made when its turn comes
- * @param withinMs from then until its answer; does not count after the pivot
+ * The definition of a step in a saga's start message.
+ * @param stage the stage, from 0; steps of the same stage run in parallel
+ * @param composed true if the step's command is built when the step begins
+ * @param withinMs the time limit from the beginning of the step to its reply; ignored after the pivot
  */
 public record StepPlan(String name, int stage, Place place, boolean composed, long withinMs) {
-  /** Where a step is. In a saga without a pivot all are before it. The names are stored. */
+  /**
+   * A step's position relative to the pivot. In a saga without a pivot, all steps are before it. The names are stored, and must not change.
+   */
   public enum Place {
     BEFORE_PIVOT,
     PIVOT,

@@ -9,10 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Says what an answer is to. Only who got the command knows it.
- *
- * @param step its number in the saga
- * @param proof made of the saga's secret
+ * Identifies the command to which a reply belongs. Only a recipient of the command knows the token.
+ * @param step the step's index in the saga
+ * @param proof a digest derived from the saga's secret
  */
 public record Token(String sagaId, int step, Action action, String proof) {
   private static final Pattern FORM =
@@ -39,7 +38,9 @@ public record Token(String sagaId, int step, Action action, String proof) {
         : Optional.empty();
   }
 
-  /** False also for the token of an earlier saga with the same name and key. */
+  /**
+   * Whether the token belongs to the saga. False for the token of an earlier saga with the same name and key.
+   */
   public boolean isOf(Saga saga) {
     return step < saga.steps.size()
         && MessageDigest.isEqual(

@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The rules: what one event, the time or an operator does to a saga. A turn changes the saga in
- * memory and collects what has to be written with it, in one batch. Every event may come again,
- * late and in any order.
+ * The saga state machine: applies one event, timer or operator action to a saga. An instance changes the saga in memory and collects the effects that must be written with it in one batch. Every event may be duplicated, late or out of order.
  */
 public final class Turn {
   private static final long FIRST_PAUSE_MS = 1_000;
@@ -22,7 +20,9 @@ public final class Turn {
   private static final int MOST_DOUBLINGS = 20;
   private static final long LONGEST_GRACE_MS = Duration.ofHours(1).toMillis();
 
-  /** Sooner than the retention drops a command that nobody has read. */
+  /**
+   * The time after which an unanswered command is sent again. Shorter than the time after which retention deletes an unread command.
+   */
   private static final long SILENCE_MS = Duration.ofDays(1).toMillis();
 
   final Saga saga;
@@ -35,14 +35,12 @@ public final class Turn {
   private boolean changed;
 
   /**
-   * What has to be written.
-   *
-   * @param changed false if the saga is as it was
-   * @param payloads new ones by their keys
-   * @param timerAtMs when {@link #tick} is to be called; {@link Saga#NEVER} if an earlier timer
-   *     will do
-   * @param conflicts for people
-   * @param failures of steps
+   * The effects that must be written.
+   * @param changed false if the saga is unchanged
+   * @param payloads the new payloads by key
+   * @param timerAtMs when {@link #tick} must be called; {@link Saga#NEVER} if an earlier timer is already set
+   * @param conflicts descriptions of conflicts, for operators
+   * @param failures the number of step failures
    */
   public record Effects(
       Saga saga,
@@ -53,7 +51,9 @@ public final class Turn {
       List<String> conflicts,
       int failures) {}
 
-  /** Nothing has happened yet. */
+  /**
+   * Creates a state machine that has no effects yet.
+   */
   public Turn(Saga saga, Payloads stored, long nowMs) {
     this.saga = saga;
     this.stored = stored;
@@ -61,9 +61,8 @@ public final class Turn {
   }
 
   /**
-   * The first turn of a new saga.
-   *
-   * @param secret that nobody can guess, and no other saga has
+   * Starts a new saga.
+   * @param secret an unguessable value that is unique to this saga
    */
   public static Effects start(Event.Start start, String id, String secret, long nowMs) {
     List<Step> steps = new ArrayList<>();
@@ -91,7 +90,9 @@ public final class Turn {
     return turn.finish();
   }
 
-  /** A start with the name and key of this saga has no effect. */
+  /**
+   * Handles another start with this saga's name and key. The start has no effect, but is recorded as a conflict if it differs from the first.
+   */
   public Effects startAgain(Event.Start start) {
     if (!start.digest().equals(saga.origin.digest()) && !saga.contradicted) {
       saga.contradicted = true;
@@ -100,7 +101,9 @@ public final class Turn {
     return finish();
   }
 
-  /** What a service said, whose token {@link Token#isOf is of} this saga. */
+  /**
+   * Handles a service's reply, whose token {@link Token#isOf belongs to} this saga.
+   */
   public Effects answer(Event.Answer answer) {
     Step step = saga.steps.get(answer.token().step());
     Action action = answer.token().action();
@@ -131,7 +134,9 @@ public final class Turn {
     }
   }
 
-  /** Most late answers are repetitions, or were overtaken by an undo that takes care of them. */
+  /**
+   * Handles a late reply. Most are duplicates, or were overtaken by an undo that covers them.
+   */
   private void late(Step step, boolean done, boolean wantsConfirmation) {
     boolean assumed = step.has(Step.Mark.BY_HAND) && !step.has(Step.Mark.ANSWERED);
     boolean contradicts =
@@ -153,7 +158,9 @@ public final class Turn {
     }
   }
 
-  /** An answer to composing, confirming or undoing, for which the step waits. */
+  /**
+   * Handles the awaited reply to a compose, confirm or undo command.
+   */
   private void followed(Step step, Action action, Event.Answer answer) {
     boolean done = answer.result() == Event.Result.DONE;
     if (action != Action.COMPOSE && done) {
@@ -168,7 +175,7 @@ public final class Turn {
   }
 
   private void composed(Step step, Event.Answer answer) {
-    if (!answer.step().equals(step.name())) { // its sender's right was asked for that name
+    if (!answer.step().equals(step.name())) { // the sender's permission was checked for that name
       failed(step, Action.COMPOSE, "the answer names the step " + answer.step());
     } else if (answer.text().equals("null")) {
       step.become(StepState.LEFT_OUT);
@@ -188,7 +195,9 @@ public final class Turn {
     note(SagaDetails.Event.DONE, step.name(), "");
   }
 
-  /** It has been confirmed or undone, as it was asked. */
+  /**
+   * Records that the step was confirmed or undone, as requested.
+   */
   void closed(Step step) {
     boolean undone = step.state == StepState.UNDOING;
     step.become(undone ? StepState.UNDONE : StepState.CONFIRMED);
@@ -216,9 +225,8 @@ public final class Turn {
   }
 
   /**
-   * A timer of the saga is due; it may be one that has lost its reason.
-   *
-   * @param servingSinceMs when this broker began
+   * Handles a due timer of the saga, which may be obsolete.
+   * @param servingSinceMs when this broker started serving
    */
   public Effects tick(long servingSinceMs) {
     if (saga.isOpen() && saga.wakeAtMs <= nowMs) {
@@ -244,8 +252,7 @@ public final class Turn {
   }
 
   /**
-   * Services get time to answer after a start. The store may be a backup of a saga that has gone on
-   * since: to undo what it knows of would leave the rest.
+   * Extends a time limit so that services have time to reply after the broker starts. The store may be a backup of a saga that has since advanced, and undoing only the steps that the backup knows would leave the later steps in effect.
    */
   private void allowForOutage(Step step, long servingSinceMs) {
     long earliestMs = servingSinceMs + Math.min(step.plan.withinMs(), LONGEST_GRACE_MS);
@@ -255,7 +262,9 @@ public final class Turn {
     }
   }
 
-  /** For a step with a time limit. The silence of a pivot is never taken for a no. */
+  /**
+   * Gives up on a step that has a time limit. A pivot that does not reply is never treated as refused; it is asked to settle.
+   */
   void giveUp(Step step, String reason) {
     if (step.plan.place() == StepPlan.Place.PIVOT && step.state == StepState.DOING) {
       ask(step, Action.SETTLE);
@@ -264,7 +273,9 @@ public final class Turn {
     }
   }
 
-  /** Every step that was sent is undone, whether it has answered or not. */
+  /**
+   * Turns the saga back. Every step whose command was sent is undone, whether or not it has replied.
+   */
   private void turnBack(Step at, String reason) {
     saga.phase = Saga.Phase.UNDOING;
     saga.causeStep = at.name();
@@ -279,13 +290,16 @@ public final class Turn {
     }
   }
 
-  /** Goes on as far as it can without another answer. */
+  /**
+   * Advances the saga as far as possible without another reply, and returns the effects.
+   */
   Effects finish() {
     while (saga.isOpen() && saga.asked().isEmpty()) {
       advance();
     }
     long dueMs = saga.steps.stream().mapToLong(Step::dueMs).min().orElse(Saga.NEVER);
-    // A timer that is too early costs one look; to move it with every step would cost more.
+    // A timer that fires too early costs one read, whereas moving it with every step would cost
+    // more.
     long timerAtMs = dueMs < saga.wakeAtMs ? dueMs : Saga.NEVER;
     saga.wakeAtMs = Math.min(saga.wakeAtMs, dueMs);
     return new Effects(saga, changed, kept, letters, timerAtMs, conflicts, failures);
@@ -338,7 +352,9 @@ public final class Turn {
     send(step);
   }
 
-  /** Sends what the step waits to have answered. */
+  /**
+   * Sends the command whose reply the step waits for.
+   */
   void send(Step step) {
     Action action = Action.during(step.state).orElseThrow();
     step.marks.remove(Step.Mark.RESTING);

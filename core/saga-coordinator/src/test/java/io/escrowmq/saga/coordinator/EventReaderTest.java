@@ -70,8 +70,8 @@ final class EventReaderTest {
           {"name":"a","command":1},{"name":"a","command":1}; two steps are called a
           {"name":"a","command":1,"pivot":true},{"name":"b","command":1,"pivot":true}; second pivot
           {"name":"a","command":1,"pivot":true},{"name":"b","command":1,"together":true}; cannot run together
-          {"name":"a","command":{1}}; is no JSON
-          7; step 1 is no object
+          {"name":"a","command":{1}}; is not valid JSON
+          7; step 1 is not a JSON object
           ``; one step at least
           """)
   void whatNoSagaCanBeIsNamed(String steps, String cause) {
@@ -101,7 +101,7 @@ final class EventReaderTest {
     assertThatThrownBy(
             () -> EventReader.read(ByteBuffer.wrap(START.getBytes(StandardCharsets.UTF_16)), 0))
         .hasMessageContaining("not in UTF-8");
-    assertThatThrownBy(() -> read(START + START)).hasMessageContaining("goes on");
+    assertThatThrownBy(() -> read(START + START)).hasMessageContaining("has more content after the end");
   }
 
   @Test

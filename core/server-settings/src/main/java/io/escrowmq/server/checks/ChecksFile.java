@@ -27,8 +27,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.FileSystemResource;
 
 /**
- * The operator's file that says which producer groups have a check outside: lines {@code
- * group.http.name=value} or {@code group.sql.name=value}. The only place that addresses come from.
+ * The operator's file that configures external transaction checks for producer groups, with lines of the form {@code group.http.name=value} or {@code group.sql.name=value}. This file is the only source of check addresses.
  */
 public final class ChecksFile {
 
@@ -38,7 +37,9 @@ public final class ChecksFile {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration MAX_TIMEOUT = Duration.ofSeconds(4);
 
-  /** A smaller number without a unit was hardly meant to be milliseconds. */
+  /**
+   * A smaller number without a unit is unlikely to mean milliseconds.
+   */
   private static final int SHORTEST_PLAIN_TIMEOUT_MS = 100;
 
   private static final int SHORTEST_SECRET = 16;
@@ -47,7 +48,9 @@ public final class ChecksFile {
   private final Map<String, Map<String, String>> http = new TreeMap<>();
   private final Map<String, Map<String, String>> sql = new TreeMap<>();
 
-  /** Where each line stands, by its key. */
+  /**
+   * The location of each line in the file, by key.
+   */
   private final Map<String, String> places = new HashMap<>();
 
   private ChecksFile(Path file) {
@@ -55,10 +58,8 @@ public final class ChecksFile {
   }
 
   /**
-   * Reads the file.
-   *
-   * @throws NodeStartException if it cannot be read or says something unknown; other problems of
-   *     the file are suppressed in it
+   * Reads and validates the file.
+   * @throws NodeStartException if the file is unreadable or has an unknown key; further problems are attached as suppressed exceptions
    */
   public static ChecksFile read(Path file) {
     ChecksFile checks = new ChecksFile(file);
@@ -72,7 +73,7 @@ public final class ChecksFile {
         }
       }
     }
-    // Opened and closed once now: what is wrong in it is an error of the start.
+    // Open and close each check once, so that configuration errors fail the startup.
     TimeSource time = TimeSource.system();
     checks.http.forEach((group, values) ->
         problems.check(() -> checks.http(group, values, time).close(), group + "."));
@@ -82,7 +83,9 @@ public final class ChecksFile {
     return checks;
   }
 
-  /** The checks by producer group; whoever opens them closes them. */
+  /**
+   * Opens the checks and returns them by producer group. The caller must close them.
+   */
   public Map<String, ExternalCheck> open(TimeSource time) {
     Map<String, ExternalCheck> checks = new HashMap<>();
     http.forEach((group, values) -> checks.put(group, http(group, values, time)));
@@ -90,7 +93,9 @@ public final class ChecksFile {
     return checks;
   }
 
-  /** The files with secrets that it names. */
+  /**
+   * Returns the secret files that the file refers to.
+   */
   public List<Path> secretFiles() {
     List<Path> files = new ArrayList<>();
     http.values().forEach(values -> files.add(Path.of(values.get("secret-file"))));
@@ -177,7 +182,9 @@ public final class ChecksFile {
     return address;
   }
 
-  /** A plain number is milliseconds, unless it was more likely meant to be seconds. */
+  /**
+   * Parses a timeout. A number without a unit means milliseconds, unless it is so small that seconds were probably intended.
+   */
   private Duration timeout(String key, @Nullable String text) {
     if (text == null) {
       return DEFAULT_TIMEOUT;
@@ -223,7 +230,9 @@ public final class ChecksFile {
     }
   }
 
-  /** Parameters may hold a password. */
+  /**
+   * Removes the URL's parameters, which may contain a password.
+   */
   private static String withoutParameters(String url) {
     return url.split("[?;]", 2)[0];
   }

@@ -30,16 +30,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Asks a service over HTTP. The request is signed, so that the service knows who asks; the address
- * comes from the operator's file only, and redirects are not followed. {@code docs/transactions.md}
- * describes request and answers. Thread-safe.
+ * Resolves a transaction by calling a service over HTTP. The request is signed, so that the service can authenticate the server. The address comes only from the operator's file, and redirects are not followed. {@code docs/transactions.md} describes the request and the responses. Thread-safe.
  */
 final class HttpCheck implements ExternalCheck {
 
   /** HMAC-SHA256 over handle, time and key, in hexadecimal digits. */
   static final String SIGNATURE = "X-EscrowMQ-Signature";
 
-  /** Milliseconds since the epoch; signed, so that a recorded request is known to be old. */
+  /**
+   * Milliseconds since the epoch. The value is signed, so that a replayed request can be detected.
+   */
   static final String TIMESTAMP = "X-EscrowMQ-Timestamp";
 
   private static final String ALGORITHM = "HmacSHA256";
@@ -63,7 +63,7 @@ final class HttpCheck implements ExternalCheck {
     this.time = time;
     this.client =
         HttpClient.newBuilder()
-            // Asked for an upgrade to HTTP/2, some servers lose the body of the request.
+            // Some servers lose the request body on an upgrade to HTTP/2.
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
             .connectTimeout(timeout)
@@ -106,7 +106,7 @@ final class HttpCheck implements ExternalCheck {
             .header(SIGNATURE, signature(secret, handle, nowMs, key))
             .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
             .build();
-    // A longer answer is an error: no peer decides how much memory it gets.
+    // A longer response is an error, so that a peer cannot exhaust memory.
     return client
         .sendAsync(
             request, _ -> BodySubscribers.limiting(BodySubscribers.ofByteArray(), MAX_ANSWER_BYTES))
@@ -119,7 +119,9 @@ final class HttpCheck implements ExternalCheck {
     client.shutdownNow();
   }
 
-  /** The handle has a fixed length and the time only digits, so the text has one reading. */
+  /**
+   * The signed text is unambiguous, because the handle has a fixed length and the time has only digits.
+   */
   static String signature(byte[] secret, String handle, long timeMs, String key) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
@@ -155,7 +157,9 @@ final class HttpCheck implements ExternalCheck {
     };
   }
 
-  /** Nothing that is said unclearly decides, or counts. */
+  /**
+   * An invalid response neither decides the transaction nor counts as an attempt.
+   */
   private UncheckedIOException refused(String what) {
     return new UncheckedIOException(new IOException(name() + " answers " + what));
   }
@@ -166,7 +170,7 @@ final class HttpCheck implements ExternalCheck {
           .firstValue("Retry-After")
           .map(text -> Duration.ofSeconds(Math.clamp(Long.parseLong(text.strip()), 1, 86_400)));
     } catch (NumberFormatException _) {
-      // A date: that is allowed, and rare; the rules' own interval does as well.
+      // A date is valid but rare; the configured check interval is used instead.
       return Optional.empty();
     }
   }

@@ -10,14 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks the journal table in the producer group's database. Thread-safe.
- *
- * @param name for the audit record; has no password in it
- * @param byHandle true if the journal's key is the handle, false if the message's unique key
+ * Resolves a transaction from the journal table in the producer group's database. Thread-safe.
+ * @param name the name for the audit record, without a password
+ * @param byHandle true if the journal's key is the handle; false if it is the message's unique key
  */
 record SqlCheck(JournalCheck journal, String name, boolean byHandle) implements ExternalCheck {
 
-  /** As many as the check has connections. */
+  /**
+   * Equal to the number of the check's database connections.
+   */
   private static final int MAX_CONCURRENT = 4;
 
   @Override
@@ -37,7 +38,7 @@ record SqlCheck(JournalCheck journal, String name, boolean byHandle) implements 
             ? Optional.of(question.handle().toString())
             : question.message().uniqueKey().filter(it -> !it.isEmpty());
     if (key.isEmpty()) {
-      // Nothing in the journal can be about it: a tombstone without a key would settle nothing.
+      // Without a key, no journal row can match, and a tombstone would settle nothing.
       return CompletableFuture.completedFuture(new Answer.Unknown());
     }
     CompletableFuture<Answer> result = new CompletableFuture<>();
@@ -46,7 +47,7 @@ record SqlCheck(JournalCheck journal, String name, boolean byHandle) implements 
         .start(() -> {
           try {
             result.complete(answer(journal.settle(key.get())));
-          } catch (Exception e) { // top of a thread: whoever asks gets it
+          } catch (Exception e) { // top of a thread: passed on to the caller
             result.completeExceptionally(e);
           }
         });

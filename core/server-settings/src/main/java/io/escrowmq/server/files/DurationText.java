@@ -8,14 +8,18 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as people write them: {@code 500ms}, {@code 10 s}, {@code 1h30m}, {@code 7d}. */
+/**
+ * Parses human-readable durations such as {@code 500ms}, {@code 10 s}, {@code 1h30m} and {@code 7d}.
+ */
 public final class DurationText {
 
   private static final Pattern NUMBER = Pattern.compile("[+-]?\\d+");
   private static final Pattern PART = Pattern.compile("(\\d+)\\s*(\\p{L}+)\\s*");
   private static final long MAX_DAYS = 1_000_000_000;
 
-  /** The largest first, as they have to stand. */
+  /**
+   * In the required order, largest unit first.
+   */
   private static final List<Unit> UNITS =
       List.of(
           new Unit(ChronoUnit.DAYS, List.of("d", "day", "days")),
@@ -31,10 +35,8 @@ public final class DurationText {
   private DurationText() {}
 
   /**
-   * The duration, also of the form {@code PT1H30M}. Letter case and blanks do not matter.
-   *
-   * @throws IllegalArgumentException if it is none, or a number other than 0 has no unit; the
-   *     message has the units
+   * Parses a duration, also in the form {@code PT1H30M}. Case and whitespace are ignored.
+   * @throws IllegalArgumentException if the text is not a duration, or a number other than 0 has no unit; the message lists the units
    */
   public static Duration parse(String text) {
     String plain = PlainText.strip(text).toLowerCase(Locale.ROOT);
@@ -52,7 +54,7 @@ public final class DurationText {
         return duration;
       }
     } catch (DateTimeException | ArithmeticException | NumberFormatException _) {
-      // Said below: the reader's own words are no help.
+      // Reported below, because the parser's own message is not helpful.
     }
     throw new IllegalArgumentException(
         "'"
@@ -80,7 +82,9 @@ public final class DurationText {
     return sum;
   }
 
-  /** Place in the list of units; -1 if there is none of this name. */
+  /**
+   * Returns the unit's index in the list, or -1 for an unknown name.
+   */
   private static int unit(String name) {
     for (int i = 0; i < UNITS.size(); i++) {
       if (UNITS.get(i).names().contains(name)) {

@@ -11,8 +11,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Keeps files from the other accounts of the machine. Where the file system knows no such rights,
- * nothing happens.
+ * Restricts files to their owner. Does nothing on file systems without POSIX permissions.
  */
 public final class OwnerOnly {
 
@@ -22,8 +21,7 @@ public final class OwnerOnly {
   private OwnerOnly() {}
 
   /**
-   * Creates a directory that only its owner can look into; one that exists stays as it is. Missing
-   * directories above it get the usual rights.
+   * Creates a directory that only its owner can access; an existing directory is left unchanged. Missing parent directories get the default permissions.
    */
   public static void create(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
@@ -40,13 +38,15 @@ public final class OwnerOnly {
         Files.createDirectory(directory);
       }
     } catch (FileAlreadyExistsException e) {
-      if (!Files.isDirectory(directory)) { // else another thread was faster
+      if (!Files.isDirectory(directory)) { // otherwise another thread created it first
         throw e;
       }
     }
   }
 
-  /** The rights of others to a file or directory; empty if they have none or nobody knows. */
+  /**
+   * Returns the group and other permissions of a file or directory; empty if there are none or the file system has no POSIX permissions.
+   */
   public static Set<PosixFilePermission> rightsOfOthers(Path file) throws IOException {
     if (!known()) {
       return Set.of();
@@ -58,9 +58,8 @@ public final class OwnerOnly {
   }
 
   /**
-   * Takes the rights of all others away.
-   *
-   * @throws IOException if this account may not, for example because the directory is another's
+   * Removes all group and other permissions.
+   * @throws IOException if this account may not change them, for example because another account owns the directory
    */
   public static void tighten(Path directory) throws IOException {
     if (!rightsOfOthers(directory).isEmpty()) {
@@ -68,12 +67,14 @@ public final class OwnerOnly {
     }
   }
 
-  /** True if every account of the machine can read the file; group rights are taken as meant. */
+  /**
+   * Whether the file is world-readable. Group permissions are assumed to be intentional.
+   */
   public static boolean everybodyReads(Path file) {
     try {
       return rightsOfOthers(file).contains(PosixFilePermission.OTHERS_READ);
     } catch (IOException e) {
-      return false; // who reads it next says why it cannot be read
+      return false; // the next read reports the error
     }
   }
 

@@ -12,8 +12,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Text that a person saved with any editor: UTF-8 or UTF-16, with or without a byte-order mark, and
- * with any line ends.
+ * Decodes text files saved by any editor: UTF-8 or UTF-16, with or without a byte-order mark, and with any line endings.
  */
 public final class PlainText {
 
@@ -24,18 +23,16 @@ public final class PlainText {
   private PlainText() {}
 
   /**
-   * A file's text without its byte-order mark.
-   *
-   * @throws IOException also if it is in another encoding; says in which line
+   * Reads a file's text without the byte-order mark.
+   * @throws IOException also if the file has another encoding; the message names the line
    */
   public static String read(Path file) throws IOException {
     return decode(Files.readAllBytes(file));
   }
 
   /**
-   * The first line that says something, without outer blanks; empty if there is none.
-   *
-   * @throws IOException as {@link #read}
+   * Returns the first non-blank line without surrounding whitespace, or an empty string.
+   * @throws IOException as for {@link #read}
    */
   public static String firstLine(Path file) throws IOException {
     return read(file)
@@ -47,9 +44,8 @@ public final class PlainText {
   }
 
   /**
-   * The text of a file's bytes, without its byte-order mark.
-   *
-   * @throws IOException if it is in another encoding; says in which line
+   * Decodes a file's bytes, without the byte-order mark.
+   * @throws IOException if the bytes have another encoding; the message names the line
    */
   public static String decode(byte[] bytes) throws IOException {
     Charset charset = charset(bytes);
@@ -69,12 +65,16 @@ public final class PlainText {
     return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
   }
 
-  /** Text without outer blanks, those included that come along when it is copied from a page. */
+  /**
+   * Removes surrounding whitespace, including the invisible characters that copying from a web page can add.
+   */
   public static String strip(String text) {
     return OUTER_BLANKS.matcher(text).replaceAll("");
   }
 
-  /** No text has the character 0, so every second byte of UTF-16 gives it away. */
+  /**
+   * Detects UTF-16 by a byte-order mark or a zero byte, because text never contains the character 0.
+   */
   private static Charset charset(byte[] bytes) {
     if (bytes.length < 2) {
       return StandardCharsets.UTF_8;

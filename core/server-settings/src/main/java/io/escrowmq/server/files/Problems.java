@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All that is wrong with the settings, so that one start tells everything. Used by one thread. */
+/**
+ * Collects all problems with the settings, so that one start reports all of them. Not thread-safe.
+ */
 public final class Problems {
 
   private record Problem(String setting, NodeStartException why) {}
@@ -17,11 +19,9 @@ public final class Problems {
   }
 
   /**
-   * Looks at settings together, unless one of them is wrong already: what follows from that is no
-   * problem of its own.
-   *
-   * @param check throws what it finds
-   * @param settings beginnings of their keys; the first stands for what the check finds
+   * Runs a check across settings, unless one of them is already invalid, which would only cause follow-up errors.
+   * @param check throws the problem that it finds
+   * @param settings prefixes of the settings' keys; a problem is recorded under the first
    */
   public void check(Runnable check, String... settings) {
     boolean wrongAlready =
@@ -38,9 +38,8 @@ public final class Problems {
   }
 
   /**
-   * Ends the checks.
-   *
-   * @throws NodeStartException the first problem; the others are suppressed in it
+   * Finishes the checks.
+   * @throws NodeStartException the first problem, with the others attached as suppressed exceptions
    */
   public void refuse() {
     if (found.isEmpty()) {
@@ -51,7 +50,9 @@ public final class Problems {
     throw first;
   }
 
-  /** With those that are suppressed in it. */
+  /**
+   * Returns a problem and all the problems suppressed in it.
+   */
   public static Stream<NodeStartException> all(NodeStartException first) {
     return Stream.concat(
         Stream.of(first),
@@ -60,7 +61,9 @@ public final class Problems {
             .flatMap(more -> all((NodeStartException) more)));
   }
 
-  /** A problem in words, on four lines. */
+  /**
+   * Formats a problem on four lines.
+   */
   public static String describe(NodeStartException problem) {
     return ("  what:    " + problem.what() + "\n")
         + ("  where:   " + problem.where() + "\n")

@@ -8,8 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A folder in the data directory that takes the place of the system's temporary directory where
- * that one is mounted {@code noexec}, full, read-only or missing. Other accounts cannot read it.
+ * A folder in the data directory that replaces the system's temporary directory if that directory is mounted {@code noexec}, full, read-only or missing. Other accounts cannot read the folder.
  */
 public final class ScratchFolder {
 
@@ -17,14 +16,18 @@ public final class ScratchFolder {
 
   private static final Logger log = LoggerFactory.getLogger(ScratchFolder.class);
 
-  /** Where Netty unpacks its native part; it goes on without, but slower. */
+  /**
+   * The directory into which Netty extracts its native library. Netty works without the library, but more slowly.
+   */
   private static final String NETTY = "io.netty.native.workdir";
 
   private static final int PROBE_BYTES = 256 * 1024;
 
   private ScratchFolder() {}
 
-  /** The folder, made if it is missing. */
+  /**
+   * Returns the folder, creating it if necessary.
+   */
   public static Path in(Path dataDirectory) throws IOException {
     OwnerOnly.create(dataDirectory);
     Path folder = dataDirectory.toAbsolutePath().resolve(NAME);
@@ -32,7 +35,9 @@ public final class ScratchFolder {
     return folder;
   }
 
-  /** Has libraries unpack their native parts there if the temporary directory is of no use. */
+  /**
+   * Makes libraries extract their native code into the folder if the temporary directory is unusable.
+   */
   public static void useForNativeParts(Path dataDirectory) throws IOException {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     if (holdsPrograms(temporary)) {
@@ -50,7 +55,9 @@ public final class ScratchFolder {
         folder);
   }
 
-  /** A file is executable only if its rights and its mount allow it. */
+  /**
+   * Probes with a real file, because both the permissions and the mount must allow execution.
+   */
   private static boolean holdsPrograms(Path folder) {
     try {
       Path probe = Files.createTempFile(folder, "escrowmq-", ".probe");

@@ -18,8 +18,7 @@ import org.springframework.core.io.Resource;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
- * Reads files with settings in the encoding that they were saved in, and says in which line one
- * cannot be understood. Stands before the framework's own loaders, to which it gives UTF-8.
+ * Loads settings files in the encoding in which they were saved, and reports the line of a syntax error. Takes precedence over the framework's own loaders, and passes them UTF-8.
  */
 public abstract sealed class SettingsFileLoader implements PropertySourceLoader {
 
@@ -31,11 +30,15 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
     this.framework = framework;
   }
 
-  /** {@code .properties}: what is not UTF-8 is ISO 8859-1, as Java always took it. */
+  /**
+   * Loads {@code .properties} files. Input that is not UTF-8 is read as ISO 8859-1, Java's traditional encoding.
+   */
   @Order(0)
   public static final class OfProperties extends SettingsFileLoader {
 
-    /** For the framework, and for files of the same form. */
+    /**
+     * Called by the framework, and used for other files of this format.
+     */
     public OfProperties() {
       super(new PropertiesPropertySourceLoader());
     }
@@ -47,13 +50,15 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
       } catch (IOException e) {
         String latin1 = new String(bytes, StandardCharsets.ISO_8859_1);
         if (isMixed(bytes) || latin1.chars().anyMatch(it -> it >= 0x80 && it < 0xA0)) {
-          throw e; // a damaged file, or another code page: a guess would be silently wrong
+          throw e; // a damaged file or another code page: a guess would be silently wrong
         }
         return latin1;
       }
     }
 
-    /** True if some of its letters are UTF-8. */
+    /**
+     * Whether the bytes contain any valid multi-byte UTF-8 character.
+     */
     private static boolean isMixed(byte[] bytes) {
       return new String(bytes, StandardCharsets.UTF_8)
           .chars()
@@ -64,19 +69,25 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
   @Order(1)
   public static final class OfYaml extends SettingsFileLoader {
 
-    /** For the framework, and for files of the same form. */
+    /**
+     * Called by the framework, and used for other files of this format.
+     */
     public OfYaml() {
       super(new YamlPropertySourceLoader());
     }
 
-    /** A blank that came along from a page, after a key, looks like one that YAML knows. */
+    /**
+     * Replaces a no-break space after a key, which copying from a web page can add and which looks like a normal space.
+     */
     @Override
     String text(byte[] bytes) throws IOException {
       return PlainText.decode(bytes).replaceAll("(?m)^( *[\\w.-]+:)\u00A0", "$1 ");
     }
   }
 
-  /** What the bytes of a file of unknown encoding say. */
+  /**
+   * Decodes the bytes of a file whose encoding is unknown.
+   */
   abstract String text(byte[] bytes) throws IOException;
 
   @Override
@@ -85,19 +96,20 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
   }
 
   /**
-   * The settings of a file, each with its line.
-   *
-   * @throws NodeStartException if the file cannot be understood
+   * Loads the settings of a file, each with its line number.
+   * @throws NodeStartException if the file cannot be parsed
    */
   @Override
   public final List<PropertySource<?>> load(String name, Resource resource) throws IOException {
     String file = Objects.requireNonNullElse(resource.getFilename(), "");
-    return file.toLowerCase(Locale.ROOT).endsWith(".xml") // says its encoding itself
+    return file.toLowerCase(Locale.ROOT).endsWith(".xml") // XML declares its own encoding
         ? framework.load(name, resource)
         : load(name, resource, resource.getContentAsByteArray(), null);
   }
 
-  /** The same where whoever names the file says its encoding. */
+  /**
+   * Loads a file with an explicitly specified encoding.
+   */
   @Override
   public final List<PropertySource<?>> load(
       String name, Resource resource, @Nullable Charset encoding) throws IOException {

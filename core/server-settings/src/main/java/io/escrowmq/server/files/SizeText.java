@@ -5,8 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Sizes as people write them: {@code 64KB}, {@code 16 MB}, {@code 10GiB}. All units are powers of
- * 1024.
+ * Parses human-readable sizes such as {@code 64KB}, {@code 16 MB} and {@code 10GiB}. All units are powers of 1024.
  */
 public final class SizeText {
 
@@ -16,10 +15,8 @@ public final class SizeText {
   private SizeText() {}
 
   /**
-   * The size in bytes. Letter case and blanks do not matter.
-   *
-   * @throws IllegalArgumentException if it is none, or a number other than 0 has no unit; the
-   *     message has the units
+   * Parses a size into bytes. Case and whitespace are ignored.
+   * @throws IllegalArgumentException if the text is not a size, or a number other than 0 has no unit; the message lists the units
    */
   public static long parse(String text) {
     String plain = PlainText.strip(text).toLowerCase(Locale.ROOT);

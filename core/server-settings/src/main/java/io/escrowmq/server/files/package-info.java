@@ -1,10 +1,5 @@
 /**
- * Files and values as people write them, and who may read the files.
- *
- * <p>Start at {@link io.escrowmq.server.files.PlainText}, through which every file of an operator
- * is read; {@link io.escrowmq.server.files.DurationText} and {@link
- * io.escrowmq.server.files.SizeText} read values, {@link io.escrowmq.server.files.OwnerOnly} keeps
- * what the server writes from other accounts.
+ * Parsing of hand-written files and values, and file permissions. <p>Start at {@link io.escrowmq.server.files.PlainText}, which reads every operator's file. {@link io.escrowmq.server.files.DurationText} and {@link io.escrowmq.server.files.SizeText} parse values, and {@link io.escrowmq.server.files.OwnerOnly} protects the server's files from other accounts.
  */
 @NullMarked
 package io.escrowmq.server.files;

@@ -7,7 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Who may do what. */
+/**
+ * The authentication and authorization settings.
+ */
 public record AccessSettings(
     @DefaultValue("false") boolean enabled,
     @Nullable String adminUser,
@@ -24,7 +26,9 @@ public record AccessSettings(
         .check();
   }
 
-  /** Each of the names. */
+  /**
+   * Returns the allowed host names as a list.
+   */
   public List<String> allowedHostNames() {
     return Arrays.stream(allowedHosts.split(",", -1))
         .map(String::strip)

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A server that does not know its clients listens to this machine only, unless told otherwise. */
+/**
+ * Restricts a server without authentication or TLS to the loopback address, unless the operator overrides the restriction.
+ */
 final class BindPolicy {
 
   private static final String OVERRIDE = "escrowmq.allow-insecure-bind";
@@ -15,25 +17,24 @@ final class BindPolicy {
   private BindPolicy() {}
 
   /**
-   * A listener of the REST API, or of health and metrics.
-   *
-   * @param setting of its address
-   * @param tls whether it is reached by TLS only
+   * A listener for the REST API, or for health and metrics.
+   * @param setting the setting that configures the listener's address
+   * @param tls whether the listener accepts only TLS
    */
   record HttpListener(String setting, String address, boolean tls) {
 
-    /** True if it is reachable from this machine only. */
+    /**
+     * Whether the listener is reachable only from this machine.
+     */
     boolean local() {
       return resolve(setting, address).isLoopbackAddress();
     }
   }
 
   /**
-   * Judges the addresses that would be bound.
-   *
+   * Checks the addresses that the server would bind.
    * @return the warning to log if the override is in use
-   * @throws NodeStartException if an address is open to others without the override, or clients
-   *     could not be told where to connect
+   * @throws NodeStartException if an unprotected address is reachable from the network without the override, or if there is no address to advertise
    */
   static Optional<String> check(EscrowSettings settings, List<HttpListener> http) {
     InetAddress bind = resolve("escrowmq.bind-address", settings.bindAddress());
@@ -69,7 +70,9 @@ final class BindPolicy {
             .formatted(where, OVERRIDE, String.join("; ", missing)));
   }
 
-  /** Why it would not be safe; empty if it is. */
+  /**
+   * Returns the reasons why the configuration is unsafe; empty if it is safe.
+   */
   private static List<String> missing(
       EscrowSettings settings, boolean bindLocal, List<HttpListener> open) {
     List<String> missing = new ArrayList<>();
@@ -93,7 +96,9 @@ final class BindPolicy {
         + "=127.0.0.1 keeps it on this machine)";
   }
 
-  /** True if the address is reachable from this machine only. */
+  /**
+   * Whether the address is reachable only from this machine.
+   */
   static boolean isLoopback(String address) {
     return resolve("address", address).isLoopbackAddress();
   }

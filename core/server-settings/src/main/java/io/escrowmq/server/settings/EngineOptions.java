@@ -7,12 +7,16 @@ import io.escrowmq.spi.storage.InvalidOptions;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** What only the storage engine knows about its settings, asked before it opens anything. */
+/**
+ * Has the storage engine validate its own settings before anything is opened.
+ */
 final class EngineOptions {
 
   private EngineOptions() {}
 
-  /** Adds what the engine cannot use. */
+  /**
+   * Adds a problem for each option that the engine rejects.
+   */
   static void check(
       ConfigurableEnvironment environment, EscrowSettings settings, Problems problems) {
     String engine = settings.storage().type();

@@ -16,8 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * What an operator can set, with every default. Keys are kebab-case below {@code escrowmq.} in
- * properties, YAML, environment and command line.
+ * All operator settings with their defaults. Keys are in kebab-case under {@code escrowmq.} in properties, YAML, the environment and the command line.
  */
 public record EscrowSettings(
     @DefaultValue("127.0.0.1") String bindAddress,
@@ -40,33 +39,45 @@ public record EscrowSettings(
     protocols = protocols == null ? Map.of() : Collections.unmodifiableMap(protocols);
     intake = intake == null ? Map.of() : Map.copyOf(intake);
     Range range = Range.of(PREFIX + ".").notNegative("shutdown-grace", shutdownGrace);
-    // Now, and not when another server's shard is taken over.
+    // Validate at startup, and not when another server's shard is taken over.
     intake.forEach((name, one) -> one.check(name, range));
     range.check();
   }
 
-  /** What every key begins with, without the dot. */
+  /**
+   * The prefix of every key, without the dot.
+   */
   public static final String PREFIX = "escrowmq";
 
-  /** The directory of backups below the data directory. */
+  /**
+   * The default backup directory within the data directory.
+   */
   public static final String BACKUPS = "backups";
 
-  /** The same for the store, and before the names of engines. */
+  /**
+   * The prefix of the storage settings, which also precedes the names of engines.
+   */
   static final String STORAGE = PREFIX + ".storage";
 
-  /** The address clients are told to connect to. */
+  /**
+   * Returns the address advertised to clients.
+   */
   public String effectiveAdvertisedAddress() {
     return advertisedAddress == null || advertisedAddress.isBlank()
         ? bindAddress
         : advertisedAddress;
   }
 
-  /** Where backups are made. */
+  /**
+   * Returns the directory for backups.
+   */
   public Path backupDirectory() {
     return backup.dir() == null ? dataDir.resolve(BACKUPS) : backup.dir();
   }
 
-  /** The same with settings that only engines and protocols know. */
+  /**
+   * Returns a copy with the engine-specific and protocol-specific settings.
+   */
   EscrowSettings withParts(
       Map<String, Map<String, String>> engines, Map<String, Map<String, String>> clients) {
     return new EscrowSettings(
@@ -87,7 +98,9 @@ public record EscrowSettings(
         security);
   }
 
-  /** Who this server is. */
+  /**
+   * The identity of this server and its cluster.
+   */
   public record Cluster(
       @DefaultValue("DefaultCluster") String name,
       @DefaultValue("escrowmq") String brokerName,
@@ -116,7 +129,9 @@ public record EscrowSettings(
           .check();
     }
 
-    /** Names beside the broker's own. */
+    /**
+     * Returns the additional broker names.
+     */
     public List<String> furtherNames() {
       return names(moreBrokerNames);
     }
@@ -129,7 +144,9 @@ public record EscrowSettings(
     }
   }
 
-  /** Where messages are kept. */
+  /**
+   * The storage settings.
+   */
   public record Storage(
       @DefaultValue("commitlog") String type,
       @DefaultValue("durable") StoreDurability durability,
@@ -149,17 +166,21 @@ public record EscrowSettings(
           .check();
     }
 
-    /** Engines are known in any letter case; the text itself stays if there is no such engine. */
+    /**
+     * Matches an engine id ignoring case. Returns the text unchanged if no engine matches.
+     */
     private static String ownSpelling(String engine) {
       return engine.equals(engine.toLowerCase(Locale.ROOT))
-          ? engine // the usual case costs no look at the engines
+          ? engine // the common case needs no engine lookup
           : EscrowNode.engines().stream()
               .filter(engine::equalsIgnoreCase)
               .findFirst()
               .orElse(engine);
     }
 
-    /** What is set for the chosen engine, in its own words. */
+    /**
+     * Returns the options of the selected engine, under the engine's own keys.
+     */
     Map<String, String> options() {
       return engines.getOrDefault(type, Map.of());
     }
@@ -169,20 +190,26 @@ public record EscrowSettings(
     }
   }
 
-  /** What a completed send means. */
+  /**
+   * The durability of an acknowledged send.
+   */
   public enum StoreDurability {
     WRITTEN,
     DURABLE
   }
 
-  /** Which messages may be forgotten. */
+  /**
+   * The message retention settings.
+   */
   public record Retention(
       @DefaultValue("72h") Duration maxAge,
       @Nullable DataSize maxBytes,
       @DefaultValue("false") boolean allowShort,
       @DefaultValue("false") boolean deleteUnreadWhenFull) {
 
-    /** What is below it is refused unless it is confirmed. */
+    /**
+     * A shorter retention is rejected unless it is explicitly allowed.
+     */
     private static final Duration SHORT = Duration.ofHours(1);
 
     private static final String TOO_SHORT =
@@ -198,7 +225,9 @@ public record EscrowSettings(
     }
   }
 
-  /** Topics. */
+  /**
+   * The topic settings.
+   */
   public record Topics(
       @Nullable Boolean autoCreate,
       @DefaultValue("8") int defaultQueues,
@@ -209,7 +238,9 @@ public record EscrowSettings(
     }
   }
 
-  /** Transactions. */
+  /**
+   * The transaction settings.
+   */
   public record Transactions(
       @DefaultValue("6s") Duration checkFirst,
       @DefaultValue("30s") Duration checkInterval,
@@ -240,7 +271,9 @@ public record EscrowSettings(
     }
   }
 
-  /** What a stream application may use of each broker. */
+  /**
+   * The limits for stream applications on each broker.
+   */
   public record Streams(
       @DefaultValue("2GB") DataSize maxStateSize,
       @DefaultValue("20000000") int maxStateRows,
@@ -254,7 +287,9 @@ public record EscrowSettings(
     }
   }
 
-  /** A table in which applications leave messages within their own transactions. */
+  /**
+   * An intake table, into which applications insert messages within their own transactions.
+   */
   public record Intake(
       @Nullable String url,
       @Nullable String username,
@@ -264,10 +299,9 @@ public record EscrowSettings(
       @DefaultValue("*") String topics) {
 
     /**
-     * What {@code topics} allows.
-     *
-     * @param name of the intake
-     * @throws IllegalArgumentException if it fits no topic
+     * Returns the topics that {@code topics} allows.
+     * @param name the name of the intake
+     * @throws IllegalArgumentException if the setting can match no topic
      */
     IntakeTopics allowed(String name) {
       return IntakeTopics.of(PREFIX + ".intake." + name + ".topics", topics);
@@ -282,6 +316,8 @@ public record EscrowSettings(
     }
   }
 
-  /** Backups that the running server makes. */
+  /**
+   * The settings for online backups.
+   */
   public record Backup(@Nullable Path dir) {}
 }

@@ -13,12 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the host names in the settings of a server mean on its machine, where that keeps others from
- * it. A server starts all the same: only its operator knows who is to reach it. Blocks, as name
- * services do.
- *
- * @param names finds the addresses of a name
- * @param own addresses under which others may reach this machine
+ * Resolves the host names in a server's settings and reports those that would keep other machines from reaching the server. The server starts regardless, because only the operator knows which machines must reach it. Blocks on name resolution.
+ * @param names resolves a name to its addresses
+ * @param own the addresses at which other machines may reach this machine
  */
 public record HostNames(Names names, List<InetAddress> own) {
 
@@ -26,18 +23,24 @@ public record HostNames(Names names, List<InetAddress> own) {
   private static final String ADVERTISED = EscrowSettings.PREFIX + ".advertised-address";
   private static final String MEMBERS = "members";
 
-  /** Finds the addresses of a name. */
+  /**
+   * Resolves a name to its addresses.
+   */
   @FunctionalInterface
   public interface Names {
     InetAddress[] of(String host) throws UnknownHostException;
   }
 
-  /** Of this machine. */
+  /**
+   * Returns the diagnostics for this machine.
+   */
   public static HostNames ofThisMachine() {
     return new HostNames(InetAddress::getAllByName, AdvertisedAddress.ofThisMachine());
   }
 
-  /** Everything that is to be changed; empty for a server that is for its own machine only. */
+  /**
+   * Returns all problems found; empty for a server that is meant only for its own machine.
+   */
   public List<NodeStartException> troubles(EscrowSettings settings) {
     List<NodeStartException> found = new ArrayList<>();
     String bind = settings.bindAddress();
@@ -89,7 +92,9 @@ public record HostNames(Names names, List<InetAddress> own) {
         : Optional.empty();
   }
 
-  /** Members that cannot be found, or are one and the same. */
+  /**
+   * Finds members that cannot be resolved or that resolve to the same address.
+   */
   private List<NodeStartException> ofMembers(List<String> members) {
     String setting = EscrowSettings.PREFIX + ".storage.raft." + MEMBERS;
     List<NodeStartException> found = new ArrayList<>();

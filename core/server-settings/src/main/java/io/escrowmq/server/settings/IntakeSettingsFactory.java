@@ -5,7 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The tables in which applications leave messages, in the words of the node. */
+/**
+ * Converts the intake settings to the node's types.
+ */
 final class IntakeSettingsFactory {
 
   private IntakeSettingsFactory() {}
@@ -25,8 +27,7 @@ final class IntakeSettingsFactory {
   }
 
   /**
-   * What one of several shards moves: its part of the tables beside the store; a table elsewhere is
-   * moved by the first shard, whose own rows say what it moved last.
+   * Returns the intakes that one shard moves: its part of each table in the store's database. An external table is moved by the first shard, whose own rows record the last move.
    */
   static Map<String, IntakeSettings> ofShard(
       Map<String, IntakeSettings> intakes, int shard, int shards) {

@@ -9,18 +9,16 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Guards against an empty store beside the one that is meant: a directory whose name has the outer
- * blanks of the setting, or its UTF-8 letters taken for ISO 8859-1.
+ * Prevents creating an empty store next to existing data whose directory name is a misreading of the setting: a name that includes the setting's surrounding whitespace, or its UTF-8 characters decoded as ISO 8859-1.
  */
 final class MisreadDirectory {
 
   private MisreadDirectory() {}
 
   /**
-   * Looks for such a directory where the one that is meant does not exist.
-   *
+   * Looks for such a directory if the intended directory does not exist.
    * @param written the setting as it was typed
-   * @throws NodeStartException if there is one
+   * @throws NodeStartException if there is such a directory
    */
   static void check(String written, Path meant) {
     if (Files.exists(meant) || written.contains("${")) {
@@ -48,7 +46,7 @@ final class MisreadDirectory {
     try {
       return Files.isDirectory(Path.of(name));
     } catch (InvalidPathException e) {
-      return false; // no directory can have this name here
+      return false; // the name is not a valid path on this system
     }
   }
 }

@@ -29,18 +29,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
-/** What an operator set, in the words of the node. */
+/**
+ * Converts the operator's settings to the node's settings.
+ */
 public final class NodeSettingsFactory {
 
-  /** The option of an engine that stands for this server's address. */
+  /**
+   * The engine option that holds this server's address.
+   */
   private static final String ADDRESS = "address";
 
-  /** They know their settings themselves. */
+  /**
+   * The installed protocols, which define their own settings.
+   */
   static final InstalledProtocols PROTOCOLS = InstalledProtocols.find();
 
   private NodeSettingsFactory() {}
 
-  /** The node's settings; the store gets a directory of its own below the data directory. */
+  /**
+   * Returns the node's settings. The store gets its own subdirectory of the data directory.
+   */
   public static NodeSettings from(EscrowSettings settings) {
     return new NodeSettings(
         settings.bindAddress(),
@@ -54,7 +62,9 @@ public final class NodeSettingsFactory {
         IntakeSettingsFactory.from(settings.intake()));
   }
 
-  /** What clients' listeners have, by protocol; with {@code @NAME} for those of further names. */
+  /**
+   * Returns the options of the client listeners by protocol id. The listeners of additional broker names have the suffix {@code @NAME}.
+   */
   public static Map<String, Map<String, String>> protocols(EscrowSettings settings) {
     ServerPlan plan = plan(settings);
     Map<String, Map<String, String>> protocols =
@@ -69,7 +79,9 @@ public final class NodeSettingsFactory {
     return protocols;
   }
 
-  /** What protocols get to see. */
+  /**
+   * Returns the settings from which protocols derive their listeners.
+   */
   static ServerPlan plan(EscrowSettings settings) {
     return plan(settings, BindPolicy.isLoopback(settings.bindAddress()));
   }
@@ -89,13 +101,17 @@ public final class NodeSettingsFactory {
         settings.security().allowedHostNames());
   }
 
-  /** The ports that clients need, by what they are for; 0 for any free one. */
+  /**
+   * Returns the required client ports by role; 0 means any free port.
+   */
   public static Map<String, Integer> ports(EscrowSettings settings) {
-    // They do not depend on the address, which may be a wrong one.
+    // The ports do not depend on the bind address, which may be invalid.
     return PROTOCOLS.ports(plan(settings, true));
   }
 
-  /** What makes this server one of several; only if {@code cluster.shards} is above zero. */
+  /**
+   * Returns the cluster settings. Applies only if {@code cluster.shards} is above zero.
+   */
   public static ClusterSettings cluster(EscrowSettings settings) {
     EscrowSettings.Cluster cluster = settings.cluster();
     String name = cluster.serverName();
@@ -103,7 +119,7 @@ public final class NodeSettingsFactory {
     NodeSettings node = from(settings);
     return new ClusterSettings(
         cluster.shards(),
-        // Unique, so that a server that was started again is not taken for the one that died.
+        // Unique, so that a restarted server is not mistaken for its previous process.
         readable + "/" + HexFormat.of().formatHex(Randomness.system().bytes(4)),
         cluster.lease(),
         (shard, anyPort) -> shardNode(settings, node, shard, anyPort),
@@ -120,7 +136,9 @@ public final class NodeSettingsFactory {
         .withShutdownGrace(Duration.ofSeconds(5));
   }
 
-  /** The settings of the store, which has a directory of its own below the data directory. */
+  /**
+   * Returns the settings of the store, which has its own subdirectory of the data directory.
+   */
   public static StorageSettings storage(EscrowSettings settings) {
     EscrowSettings.Storage storage = settings.storage();
     return new StorageSettings(
@@ -141,7 +159,9 @@ public final class NodeSettingsFactory {
         retention.maxAge(), maxBytes == null ? Long.MAX_VALUE : maxBytes.toBytes());
   }
 
-  /** An engine whose servers talk to each other wants to know which of them this one is. */
+  /**
+   * Returns the engine's options. An engine whose servers communicate with each other also gets this server's address.
+   */
   private static Map<String, String> options(EscrowSettings settings) {
     String engine = settings.storage().type();
     Map<String, String> options =
@@ -152,7 +172,9 @@ public final class NodeSettingsFactory {
     return options;
   }
 
-  /** With what stands in files that hold secrets. */
+  /**
+   * Returns the options with the secrets read from their files.
+   */
   private static Map<String, String> withSecrets(
       OwnSettings parts, String part, Map<String, String> set) {
     Map<String, String> options = new HashMap<>(set);

@@ -25,7 +25,9 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.util.unit.DataSize;
 
-/** The settings that parts on the class path publish themselves. */
+/**
+ * The settings that the engines and protocols on the class path define themselves.
+ */
 enum OwnSettings {
   ENGINES(EscrowSettings.STORAGE, EscrowNode.engineOptions()),
   PROTOCOLS(EscrowSettings.PREFIX, NodeSettingsFactory.PROTOCOLS.options());
@@ -38,14 +40,18 @@ enum OwnSettings {
     this.options = options;
   }
 
-  /** Marks the component that stands for them in a record of settings. */
+  /**
+   * Marks the record component that holds these settings.
+   */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.RECORD_COMPONENT)
   @interface Of {
     OwnSettings value();
   }
 
-  /** Their rows of the reference page. */
+  /**
+   * Returns the rows of the reference page for these settings.
+   */
   List<Setting> settings() {
     List<Setting> all = new ArrayList<>();
     options.forEach((part, own) ->
@@ -69,7 +75,9 @@ enum OwnSettings {
             + "`; only the server should be able to read it.");
   }
 
-  /** Files that hold secrets of a part, by the names of the options that they stand for. */
+  /**
+   * Returns a plugin's secret files, by the key of the option that each file supplies.
+   */
   Map<String, Path> secretFiles(String part, Map<String, String> set) {
     Map<String, Path> files = new TreeMap<>();
     options.getOrDefault(part, List.of()).stream()
@@ -80,7 +88,9 @@ enum OwnSettings {
     return files;
   }
 
-  /** What operators set, in the words of the parts and by their ids. */
+  /**
+   * Binds the operator's values, by plugin id and under the plugins' own option keys.
+   */
   Map<String, Map<String, String>> bind(Binder binder, BindHandler handler) {
     Map<String, Map<String, String>> all = new LinkedHashMap<>();
     options.forEach((part, own) -> {
@@ -102,7 +112,9 @@ enum OwnSettings {
     return all;
   }
 
-  /** The setting that a part knows under this name. */
+  /**
+   * Returns the full setting name for a plugin's option key.
+   */
   String setting(String part, String optionKey) {
     return options.getOrDefault(part, List.of()).stream()
         .filter(option -> option.key().equals(optionKey))
@@ -150,7 +162,9 @@ enum OwnSettings {
     };
   }
 
-  /** Engines check their options themselves; what no protocol can use is refused here. */
+  /**
+   * Validates the ports and durations of protocols. Engines validate their own options.
+   */
   private static final class Ranges extends AbstractBindHandler {
 
     private final boolean port;

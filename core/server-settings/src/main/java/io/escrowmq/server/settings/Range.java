@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Refuses values outside their range: all those of a record at once, each with its setting. Used by
- * one thread.
+ * Validates the ranges of a record's values and reports all violations at once, each with its setting. Not thread-safe.
  */
 final class Range {
 
@@ -20,7 +19,9 @@ final class Range {
     this.prefix = prefix;
   }
 
-  /** For the settings that begin so; ends in a dot. */
+  /**
+   * Creates a validator for the settings with this prefix, which ends in a dot.
+   */
   static Range of(String prefix) {
     return new Range(prefix);
   }
@@ -42,7 +43,9 @@ final class Range {
     return require(setting, !value.isNegative(), " must not be negative, not " + value);
   }
 
-  /** Names of brokers and clusters, which are topics too. */
+  /**
+   * Validates broker and cluster names, which must also be valid topic names.
+   */
   Range names(String setting, List<String> names) {
     return require(
         setting,
@@ -52,7 +55,9 @@ final class Range {
             + "': a name has 1 or more of the letters a to z and A to Z, digits, and _ - % |");
   }
 
-  /** Any other rule, which goes on after the setting's name. */
+  /**
+   * Validates any other rule. The rule's text follows the setting's name in the error message.
+   */
   Range require(String setting, boolean kept, String rule) {
     if (!kept) {
       wrong.putIfAbsent(prefix + setting, prefix + setting + rule);
@@ -60,15 +65,16 @@ final class Range {
     return this;
   }
 
-  /** What another check says about a setting, in a sentence that names it. */
+  /**
+   * Records a violation found by another check, as a sentence that names the setting.
+   */
   void refused(String setting, String why) {
     wrong.putIfAbsent(prefix + setting, why);
   }
 
   /**
-   * Ends the checks of a record.
-   *
-   * @throws Violation if a value is outside its range
+   * Finishes the validation of a record.
+   * @throws Violation if a value is out of range
    */
   void check() {
     if (!wrong.isEmpty()) {
@@ -87,7 +93,9 @@ final class Range {
       this.reasons = Map.copyOf(reasons);
     }
 
-    /** Why, by setting. */
+    /**
+     * Returns the reasons by setting.
+     */
     Map<String, String> reasons() {
       return reasons;
     }

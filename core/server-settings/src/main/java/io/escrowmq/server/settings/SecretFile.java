@@ -6,15 +6,21 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A secret that is not among the settings but in a file that one of them names. */
+/**
+ * Reads a secret from a file that a setting names.
+ */
 final class SecretFile {
 
-  /** What the name of such a setting has after that of the secret. */
+  /**
+   * The suffix that turns a secret's setting into the setting for its file.
+   */
   static final String ENDING = "-file";
 
   private SecretFile() {}
 
-  /** The first line of the file that the setting names if there is one, else what is set. */
+  /**
+   * Returns the first line of the file if a file is configured; otherwise the directly configured value.
+   */
   static @Nullable String read(String setting, @Nullable Path file, @Nullable String set) {
     if (file == null) {
       return set;

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator set about security, in the words of the broker. */
+/**
+ * Converts the operator's security settings to the broker's settings.
+ */
 final class SecuritySettingsFactory {
 
   private static final int SHORTEST_SECRET = 8;
@@ -18,16 +20,15 @@ final class SecuritySettingsFactory {
   private SecuritySettingsFactory() {}
 
   /**
-   * Finds out whether {@link #from} will work, and whether what needs users has them.
-   *
-   * @throws NodeStartException if not
+   * Checks that {@link #from} will succeed, and that features that need users have authentication enabled.
+   * @throws NodeStartException if a check fails
    */
   static void check(EscrowSettings settings) {
     if (settings.transactions().fourEyes() && !settings.security().enabled()) {
       throw new NodeStartException(
           "The four-eyes rule needs users",
           "escrowmq.transactions.four-eyes",
-          "without escrowmq.security.enabled anybody can say to be a second operator",
+          "without escrowmq.security.enabled anyone can claim to be a second operator",
           "Switch security on, see docs/operating/security.md, or the rule off.",
           null);
     }
@@ -35,10 +36,8 @@ final class SecuritySettingsFactory {
   }
 
   /**
-   * Reads the secret's file if there is one.
-   *
-   * @throws NodeStartException if security is on and there is no administrator, or the
-   *     administrator's secret is missing or too short
+   * Converts the settings, reading the secret's file if there is one.
+   * @throws NodeStartException if security is enabled without an administrator, or the administrator's secret is missing or too short
    */
   static SecuritySettings from(AccessSettings security) {
     String name = security.adminUser();

@@ -11,9 +11,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Variables with which Kubernetes tells each pod where a service is. Those of a service whose name
- * begins with {@code escrowmq} look like settings, and {@code escrowmq-remoting} even gives {@code
- * ESCROWMQ_REMOTING_PORT}. They follow the function {@code FromServices} of the kubelet.
+ * Recognizes the environment variables through which Kubernetes publishes service addresses to each pod. For a service whose name begins with {@code escrowmq}, these variables look like settings; {@code escrowmq-remoting} even produces {@code ESCROWMQ_REMOTING_PORT}. The patterns follow the kubelet's function {@code FromServices}.
  */
 final class ServiceLinks {
 
@@ -25,7 +23,9 @@ final class ServiceLinks {
               + "|.*_SERVICE_PORT(_[A-Z0-9_]+)?"
               + "|.*_PORT_\\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?");
 
-  /** Told from a setting by its value. */
+  /**
+   * Can be distinguished from a setting only by its value.
+   */
   private static final Pattern PORT = Pattern.compile(".*_PORT");
 
   private static final Pattern ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
@@ -39,7 +39,9 @@ final class ServiceLinks {
             || (PORT.matcher(name).matches() && ADDRESS.matcher(value).matches()));
   }
 
-  /** Takes those that have the name of a setting out of the environment. */
+  /**
+   * Removes from the environment the service variables that have the name of a setting.
+   */
   static void hide(ConfigurableEnvironment environment, SettingsCatalog catalog) {
     String source = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
     @Nullable PropertySource<?> variables = environment.getPropertySources().get(source);

@@ -31,8 +31,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Makes the record of settings from what people wrote: outer blanks do not count, durations and
- * sizes have units, and everything that is wrong is found at once.
+ * Binds the operator's input to the settings record. Ignores surrounding whitespace, requires units for durations and sizes, and reports all problems at once.
  */
 public record SettingsBinder(
     Iterable<ConfigurationPropertySource> sources,
@@ -40,9 +39,8 @@ public record SettingsBinder(
     Problems problems) {
 
   /**
-   * The settings of a server.
-   *
-   * @throws NodeStartException if one has an unusable value
+   * Binds the settings of a server.
+   * @throws NodeStartException if a setting has an invalid value
    */
   public static EscrowSettings bind(ConfigurableEnvironment environment) {
     Problems problems = new Problems();
@@ -51,7 +49,9 @@ public record SettingsBinder(
     return settings;
   }
 
-  /** The same; a setting with a problem has its default. */
+  /**
+   * Binds the settings and collects the problems. An invalid setting gets its default.
+   */
   static EscrowSettings bind(ConfigurableEnvironment environment, Problems problems) {
     return bind(
         ConfigurationPropertySources.get(environment),
@@ -59,7 +59,9 @@ public record SettingsBinder(
         problems);
   }
 
-  /** The same from anywhere. */
+  /**
+   * Binds the settings from arbitrary sources and collects the problems.
+   */
   static EscrowSettings bind(
       Iterable<ConfigurationPropertySource> sources,
       PlaceholdersResolver references,
@@ -67,7 +69,9 @@ public record SettingsBinder(
     return new SettingsBinder(sources, references, problems).settings();
   }
 
-  /** What is wrong with a setting of the framework. */
+  /**
+   * Converts a binding failure of a framework setting to an exception with a remedy.
+   */
   public static NodeStartException refusal(BindException failure) {
     Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
     @Nullable ConfigurationProperty property = failure.getProperty();
@@ -89,7 +93,7 @@ public record SettingsBinder(
     Reader reader = new Reader();
     @Nullable EscrowSettings settings =
         binder.bindOrCreate(EscrowSettings.PREFIX, Bindable.of(EscrowSettings.class), reader);
-    if (settings == null) { // its own ranges are not kept
+    if (settings == null) { // a top-level value is out of range
       settings =
           new Binder(List.of(), this::value, conversions)
               .bindOrCreate(EscrowSettings.PREFIX, EscrowSettings.class);
@@ -103,8 +107,10 @@ public record SettingsBinder(
     return value instanceof String text ? PlainText.strip(text) : value;
   }
 
-  /** The framework's, which would take a number without a unit for milliseconds or bytes. */
-  @SuppressWarnings("NullAway") // null is how a converter says that nothing is set
+  /**
+   * Returns the framework's conversions with stricter converters, because the framework would read a number without a unit as milliseconds or bytes.
+   */
+  @SuppressWarnings("NullAway") // a converter returns null for an unset value
   private static ConversionService conversions() {
     ApplicationConversionService conversions = new ApplicationConversionService();
     conversions.addConverter(String.class, Duration.class, SettingsBinder::duration);
@@ -126,7 +132,9 @@ public record SettingsBinder(
     return text.isEmpty() ? null : DataSize.ofBytes(SizeText.parse(text));
   }
 
-  /** Hears of every setting that is bound. */
+  /**
+   * Receives the result of binding each setting.
+   */
   private final class Reader implements BindHandler {
 
     @Override
@@ -137,7 +145,9 @@ public record SettingsBinder(
           : WrittenValue.of(name, context.getConfigurationProperty(), result);
     }
 
-    /** The problem is noted, and the default taken. */
+    /**
+     * Records the problem and falls back to the default.
+     */
     @Override
     @SuppressWarnings("NullAway") // null stands for "not set"
     public @Nullable Object onFailure(

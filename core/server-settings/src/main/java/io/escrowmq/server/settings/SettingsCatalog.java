@@ -27,15 +27,18 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * All settings below our prefix, read from {@link EscrowSettings} by reflection, and from the parts
- * that publish their own. Immutable.
+ * All settings under the server's prefix, read by reflection from {@link EscrowSettings} and collected from the engines and protocols. Immutable.
  */
 public record SettingsCatalog(List<Setting> settings) {
 
-  /** What each setting does. */
+  /**
+   * The resource with the description of each setting.
+   */
   private static final String TEXTS = "settings.properties";
 
-  /** Stands in keys for a name that the operator gives. */
+  /**
+   * The placeholder in keys for a name that the operator chooses.
+   */
   private static final String NAME = "<name>";
 
   private static final SettingsCatalog INSTANCE =
@@ -49,13 +52,17 @@ public record SettingsCatalog(List<Setting> settings) {
     return INSTANCE;
   }
 
-  /** True if the key may be set; case, dashes and underscores do not matter. */
+  /**
+   * Whether the key is a known setting, ignoring case, dashes and underscores.
+   */
   public boolean knows(String key) {
     String plain = plain(key);
     return settings.stream().anyMatch(setting -> matches(plain(setting.key()), plain, "[^.]+"));
   }
 
-  /** True if an environment variable of this name sets something, for example ESCROWMQ_DATA_DIR. */
+  /**
+   * Whether the environment variable names a setting, for example ESCROWMQ_DATA_DIR.
+   */
   public boolean knowsVariable(String name) {
     String upper = name.toUpperCase(Locale.ROOT);
     return settings.stream()
@@ -65,7 +72,9 @@ public record SettingsCatalog(List<Setting> settings) {
                 .anyMatch(variable -> matches(variable, upper, "[A-Z0-9]+")));
   }
 
-  /** True if the text is the key, in which a name may stand where the key has {@link #NAME}. */
+  /**
+   * Whether the text matches the key, in which {@link #NAME} matches any name.
+   */
   private static boolean matches(String key, String text, String names) {
     int name = key.toLowerCase(Locale.ROOT).indexOf(NAME);
     if (name < 0) {
@@ -80,13 +89,17 @@ public record SettingsCatalog(List<Setting> settings) {
     return key.toUpperCase(Locale.ROOT).replace(".", "_").replace("-", dash);
   }
 
-  /** The known key that is most like the given one, if any is like it at all. */
+  /**
+   * Returns the known key that is most similar to the given key, if any is similar enough.
+   */
   public Optional<String> nearest(String key) {
     return Spelling.nearest(key, settings.stream().map(Setting::key).toList(), 3)
         .or(() -> sameLastWord(key.toLowerCase(Locale.ROOT)));
   }
 
-  /** For keys that have the right name in the wrong place. */
+  /**
+   * Finds a key with a similar last segment, for keys that are under the wrong prefix.
+   */
   private Optional<String> sameLastWord(String wanted) {
     return settings.stream()
         .map(Setting::key)
@@ -109,7 +122,7 @@ public record SettingsCatalog(List<Setting> settings) {
         found.addAll(collect(key, component.getType(), texts));
       } else if (component.getGenericType() instanceof ParameterizedType map
           && map.getRawType() == Map.class) {
-        // The keys are names that the operator gives, the values are records.
+        // The map's keys are names that the operator chooses, and its values are records.
         Class<?> values = (Class<?>) map.getActualTypeArguments()[1];
         found.addAll(collect(key + "." + NAME, values, texts));
       } else {
@@ -158,7 +171,9 @@ public record SettingsCatalog(List<Setting> settings) {
     return null;
   }
 
-  /** What a value looks like. */
+  /**
+   * Returns the name of a type for the reference page.
+   */
   static String typeName(Class<?> type) {
     if (type.isEnum()) {
       return Arrays.stream(type.getEnumConstants())

@@ -32,12 +32,13 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Checks every setting before anything is started, and derives those settings of Spring that follow
- * from ours (address of the REST API, log file).
+ * Validates every setting before anything starts, and derives the Spring settings that depend on the server's settings, such as the address of the REST API and the log file.
  */
 final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
 
-  /** Name of the source of what follows from our settings. */
+  /**
+   * The name of the property source with the derived settings.
+   */
   static final String DERIVED = "derived from escrowmq";
 
   private static final String MANAGEMENT_ADDRESS = "management.server.address";
@@ -53,7 +54,9 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     this.log = logs.getLog(SettingsGuard.class);
   }
 
-  /** After the configuration files were read. */
+  /**
+   * Runs after the configuration files have been read.
+   */
   @Override
   public int getOrder() {
     return Ordered.LOWEST_PRECEDENCE;
@@ -66,10 +69,8 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
   }
 
   /**
-   * Checks the settings of an environment and adds what follows from them.
-   *
-   * @throws io.escrowmq.node.NodeStartException if something is wrong; the first problem, with the
-   *     others suppressed in it
+   * Validates the settings of an environment and adds the derived settings.
+   * @throws io.escrowmq.node.NodeStartException the first problem, with the others attached as suppressed exceptions
    */
   void check(ConfigurableEnvironment environment) {
     SettingsCatalog catalog = SettingsCatalog.instance();
@@ -97,7 +98,9 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         .addLast(new MapPropertySource(DERIVED, derived(settings, http)));
   }
 
-  /** Settings that are usual beside ours, before anything is opened; false if one is wrong. */
+  /**
+   * Validates commonly used framework settings before anything is opened. Returns false if one is invalid.
+   */
   private static boolean checkFramework(
       ConfigurableEnvironment environment, String prefix, Bindable<?> type, Problems problems) {
     try {
@@ -109,7 +112,9 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     }
   }
 
-  /** What single values do not show. */
+  /**
+   * Runs the checks that involve several settings or external files.
+   */
   private void checkTogether(
       ConfigurableEnvironment environment,
       EscrowSettings settings,
@@ -194,7 +199,9 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     return derived;
   }
 
-  /** The REST API, and health and metrics if they have a port of their own. */
+  /**
+   * Returns the listener of the REST API, plus the listener for health and metrics if that has its own port.
+   */
   private static List<HttpListener> listeners(
       ConfigurableEnvironment environment, String httpAddress) {
     HttpListener api =
@@ -204,7 +211,9 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         : List.of(api);
   }
 
-  /** Health and metrics with a port of their own are as the REST API, unless told otherwise. */
+  /**
+   * A separate listener for health and metrics inherits the REST API's address and TLS unless configured otherwise.
+   */
   private static HttpListener management(ConfigurableEnvironment environment, HttpListener api) {
     String own = "management.server.ssl";
     boolean ownTls =

@@ -23,20 +23,20 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * What a server would find if it was started here and now: the settings of its files and its
- * environment, and everything that is wrong with them. Immutable.
- *
- * @param set what is set somewhere, in the order of the catalog; the rest has its default
- * @param problems what the server would refuse to start with
- * @param settings the result; a setting with a problem has its default
- * @param httpPort of the REST API
+ * The settings that a server started here would read from its files and environment, with all their problems. Immutable.
+ * @param set the explicitly configured settings, in catalog order; all others have their defaults
+ * @param problems the problems that would prevent the server from starting
+ * @param settings the resulting settings; an invalid setting has its default
+ * @param httpPort the port of the REST API
  */
 public record SettingsReport(
     List<Line> set, List<NodeStartException> problems, EscrowSettings settings, int httpPort) {
 
   private static final int DEFAULT_HTTP_PORT = 8080;
 
-  /** Settings whose names are not all in the catalog. */
+  /**
+   * Matches the settings whose names are not all in the catalog.
+   */
   private static final Pattern NAMED =
       Pattern.compile("(escrowmq\\.intake|server|management|logging)\\..*");
 
@@ -48,17 +48,15 @@ public record SettingsReport(
   }
 
   /**
-   * A setting that counts.
-   *
-   * @param value as it is written, secrets included
-   * @param origin file and line, or the environment variable
+   * An effective setting.
+   * @param value the value as written, including secrets
+   * @param origin the file and line, or the environment variable
    */
   public record Line(String setting, String value, String origin) {}
 
   /**
-   * Looks at everything that a server would.
-   *
-   * @param file settings beside those in the working directory; null for none
+   * Reads the same sources as a server would.
+   * @param file a settings file in addition to those in the working directory; null for none
    */
   public static SettingsReport of(@Nullable Path file) {
     StandardEnvironment environment = new StandardEnvironment();
@@ -121,7 +119,9 @@ public record SettingsReport(
     return List.copyOf(found.values());
   }
 
-  /** False for what the server brings along, or makes of other settings. */
+  /**
+   * Returns false for the server's bundled and derived settings.
+   */
   private static boolean isOperators(ConfigurationProperty property) {
     String origin = String.valueOf(property.getOrigin());
     return !origin.contains("class path resource") && !origin.contains(SettingsGuard.DERIVED);

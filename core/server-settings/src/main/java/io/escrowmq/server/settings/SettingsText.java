@@ -19,16 +19,18 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.FileSystemResource;
 
 /**
- * Settings that a command was given, instead of those that this process would run a server with.
+ * Binds settings that were passed to a command, instead of this process's own server settings.
  */
 public final class SettingsText {
 
   private SettingsText() {}
 
-  /** The data directory that a file names; empty if it names none or cannot be understood. */
+  /**
+   * Returns the data directory configured in a file; empty if the file has none or cannot be parsed.
+   */
   public static Optional<String> dataDirectory(Path file) {
     if (!Files.isReadable(file)) {
-      return Optional.empty(); // it may have passwords, and is not for every account
+      return Optional.empty(); // the file may contain passwords and be restricted to other accounts
     }
     SettingsFileLoader loader =
         file.toString().endsWith(".properties")
@@ -43,16 +45,14 @@ public final class SettingsText {
                   ConfigurationPropertySources.from(sources)))
           .map(property -> PlainText.strip(String.valueOf(property.getValue())));
     } catch (IOException | NodeStartException e) {
-      return Optional.empty(); // 'mq config check' and the server say what is wrong
+      return Optional.empty(); // 'mq config check' and the server report the error
     }
   }
 
   /**
-   * Binds settings as a server would, except that files and the environment set nothing; a value
-   * may name an environment variable as {@code ${NAME}}.
-   *
-   * @param values by whole key, with its prefix
-   * @throws NodeStartException for unknown keys and unusable values
+   * Binds settings as a server would, but ignores files and the environment. A value may refer to an environment variable as {@code ${NAME}}.
+   * @param values the values by full key, including the prefix
+   * @throws NodeStartException for unknown keys and invalid values
    */
   public static EscrowSettings bind(Map<String, String> values) {
     MutablePropertySources given = new MutablePropertySources();

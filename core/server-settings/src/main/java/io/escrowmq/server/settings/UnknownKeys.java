@@ -15,9 +15,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Finds keys below our prefix that mean nothing, and arguments of the process that nobody reads: a
- * typing error must not become a default. Keys of applications may be there too: both sides can
- * share an environment.
+ * Finds unknown keys under the server's prefix and unused process arguments, so that a typo does not silently select a default. Client keys are ignored, because a server and an application can share an environment.
  */
 record UnknownKeys(SettingsCatalog catalog) {
 
@@ -25,14 +23,18 @@ record UnknownKeys(SettingsCatalog catalog) {
   private static final String VARIABLE_PREFIX =
       EscrowSettings.PREFIX.toUpperCase(Locale.ROOT) + "_";
 
-  /** How arguments begin that mean something. */
+  /**
+   * The prefixes of valid arguments.
+   */
   private static final List<String> READ_BY_SOMEBODY =
       List.of(KEY_PREFIX, "server.", "spring.", "logging.", "management.", "debug", "trace");
 
   private static final Pattern OF_APPLICATIONS =
       Pattern.compile("escrowmq[._]client[._].*", Pattern.CASE_INSENSITIVE);
 
-  /** Looks through arguments, system properties, environment and files. */
+  /**
+   * Checks the arguments, system properties, environment and files.
+   */
   void check(ConfigurableEnvironment environment, Problems problems) {
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source instanceof CommandLinePropertySource<?> arguments) {

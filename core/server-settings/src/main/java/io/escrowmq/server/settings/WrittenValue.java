@@ -17,7 +17,9 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.PropertySourceOrigin;
 import org.springframework.boot.origin.TextResourceOrigin;
 
-/** Values as they stand in a file or on the command line, where the text itself is meant. */
+/**
+ * Reads values exactly as written in a file or on the command line, for settings that need the literal text.
+ */
 final class WrittenValue {
 
   private static final Set<String> SECRETS = Set.of("password", "admin-secret");
@@ -25,7 +27,9 @@ final class WrittenValue {
   /** Never shown; the URL of a database may have a password in it. */
   private static final Set<String> HIDDEN = Set.of("password", "admin-secret", "url");
 
-  /** The whole value is the name of another setting or variable. */
+  /**
+   * Matches a value that consists entirely of a reference to another setting or variable.
+   */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^{}]+}");
 
   private static final Pattern QUOTED = Pattern.compile("(?s)\"[^\"]*\"|'[^']*'");
@@ -33,10 +37,9 @@ final class WrittenValue {
   private WrittenValue() {}
 
   /**
-   * What a setting of text is: a secret as it is written, unless all of it is a reference.
-   *
-   * @param bound what was made of it, references resolved
-   * @throws IllegalArgumentException for text within quotation marks, which would belong to it
+   * Returns the value of a string setting. A secret is used as written, unless the whole value is a reference.
+   * @param bound the bound value, with references resolved
+   * @throws IllegalArgumentException if the text is in quotation marks, which would become part of the value
    */
   static Object of(ConfigurationPropertyName name, ConfigurationProperty property, Object bound) {
     if (!(bound instanceof String || bound instanceof Path)) {
@@ -54,7 +57,9 @@ final class WrittenValue {
     return bound instanceof String && !text.contains("${") ? text : bound;
   }
 
-  /** The setting with its value, unless that is a secret, and its line if it stands in a file. */
+  /**
+   * Describes a setting for an error message: its name, its value unless secret, and its line if it comes from a file.
+   */
   static String where(String setting, Iterable<ConfigurationPropertySource> sources) {
     ConfigurationPropertyName name = ConfigurationPropertyName.of(setting);
     @Nullable ConfigurationProperty property = find(name, sources);
@@ -67,7 +72,9 @@ final class WrittenValue {
         + (line == null ? "" : " in " + line);
   }
 
-  /** The refusal of a setting that has a value of the right form, and none that it can have. */
+  /**
+   * Returns the exception for a setting with an invalid value.
+   */
   static NodeStartException unusable(
       String setting,
       Iterable<ConfigurationPropertySource> sources,
@@ -81,7 +88,9 @@ final class WrittenValue {
         cause);
   }
 
-  /** What counts for a setting; null if nothing sets it. */
+  /**
+   * Returns the effective property for a setting, or null if the setting is not set.
+   */
   static @Nullable ConfigurationProperty find(
       ConfigurationPropertyName name, Iterable<ConfigurationPropertySource> sources) {
     for (ConfigurationPropertySource source : sources) {
@@ -93,7 +102,9 @@ final class WrittenValue {
     return null;
   }
 
-  /** Where a value stands in a file; null if it comes from elsewhere. */
+  /**
+   * Returns the location of a value in a file, or null if the value has another source.
+   */
   static @Nullable TextResourceOrigin line(ConfigurationProperty property) {
     @Nullable Origin origin = property.getOrigin();
     while (origin instanceof PropertySourceOrigin source && source.getOrigin() != null) {
@@ -106,7 +117,9 @@ final class WrittenValue {
     return SECRETS.contains(name.getLastElement(Form.DASHED));
   }
 
-  /** YAML makes numbers and truth values of some texts: 0123 would be 83, and on would be true. */
+  /**
+   * Returns the literal text, because YAML converts some texts to numbers and booleans: 0123 would become 83, and on would become true.
+   */
   private static String text(ConfigurationProperty property) {
     @Nullable TextResourceOrigin origin = line(property);
     if (!(property.getValue() instanceof CharSequence)
@@ -122,7 +135,7 @@ final class WrittenValue {
             .substring(origin.getLocation().getColumn())
             .replaceFirst("[\\s,\\]}].*", "");
       } catch (IOException e) {
-        throw new UncheckedIOException("text in memory can be read", e);
+        throw new UncheckedIOException("cannot read in-memory text", e);
       }
     }
     return String.valueOf(property.getValue());
