@@ -6,33 +6,51 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Sessions for which something is to be done; each is in each list once at most. */
+/**
+ * Tracks the sessions that have pending work. A session appears at most once in each collection.
+ */
 final class Agenda {
 
-  /** Of all sessions: messages that wait for rows are unpacked, and no link counts them yet. */
+  /**
+   * The limit, across all sessions, for messages that wait for row writes. These messages are decompressed, and no connection accounts for them yet.
+   */
   private static final int MOST_WAITING_BYTES = 16 << 20;
 
-  /** They may have room for more. */
+  /**
+   * Sessions that may have room for more messages.
+   */
   final Set<Session> woken = new LinkedHashSet<>();
 
-  /** They wait for something of which nobody tells, and are woken at the next tick. */
+  /**
+   * Sessions that wait for a condition without a notification. They are woken at the next tick.
+   */
   final Set<Session> polling = new LinkedHashSet<>();
 
-  /** They wait until less of all sessions' messages waits for rows. */
+  /**
+   * Sessions that wait until the total size of the messages waiting for row writes is below the limit.
+   */
   private final Set<Session> crowdedOut = new LinkedHashSet<>();
 
-  /** Somebody waits for their rows. */
+  /**
+   * Sessions with a response or message that waits for the session row to be written.
+   */
   final Set<Session> due = new LinkedHashSet<>();
 
-  /** Their rows may be out of date, and are written before the readers' offsets are. */
+  /**
+   * Sessions whose rows may be stale. These rows are written before the reader offsets.
+   */
   final List<Session> changed = new ArrayList<>();
 
-  /** They were sent messages since the last {@link #flush}. */
+  /**
+   * Sessions that were sent messages since the last {@link #flush}.
+   */
   final Set<Session> unflushed = new LinkedHashSet<>();
 
   private long waitingBytes;
 
-  /** Whether more may wait for rows; if not, the session is woken when it may. */
+  /**
+   * Returns whether more messages may wait for row writes. If not, the session is woken when memory is available again.
+   */
   boolean hasRoomFor(Session session) {
     if (waitingBytes >= MOST_WAITING_BYTES) {
       crowdedOut.add(session);
@@ -41,12 +59,16 @@ final class Agenda {
     return true;
   }
 
-  /** Its connection is gone. */
+  /**
+   * Stops tracking a session whose connection has closed.
+   */
   void forget(Session session) {
     crowdedOut.remove(session);
   }
 
-  /** So many more bytes wait for rows; or fewer. */
+  /**
+   * Adjusts the number of bytes that wait for row writes; the argument may be negative.
+   */
   void countWaiting(int bytes) {
     waitingBytes += bytes;
     if (waitingBytes < MOST_WAITING_BYTES && !crowdedOut.isEmpty()) {
@@ -55,7 +77,9 @@ final class Agenda {
     }
   }
 
-  /** A write costs more than all else that a message needs, so messages share one. */
+  /**
+   * Flushes the connections that were sent messages. A socket write is the largest cost of a delivery, so messages are batched into one write.
+   */
   void flush() {
     unflushed.forEach(session -> session.link.flush());
     unflushed.clear();

@@ -14,12 +14,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * A connection's hold on its session, until it leaves or another connection takes the session over.
- * Thread-safe; no method blocks. Stages fail with a {@link BrokerException}.
+ * A connection's handle on its session, valid until the connection closes or another connection takes the session over. Thread-safe; no method blocks. Stages fail with a {@link BrokerException}.
  */
 public final class Attachment {
 
-  /** A client that keeps to its window never has so many words waiting for the hub. */
+  /**
+   * A client that respects its in-flight window never has this many tasks queued for the session event loop.
+   */
   private static final int MOST_WAITING = 10_000;
 
   private static final Bytes RECEIVED = Bytes.of((byte) 1);
@@ -30,7 +31,9 @@ public final class Attachment {
   private final boolean resumed;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /** The ids of QoS 2 messages that are stored and not released, where they have no rows. */
+  /**
+   * The packet ids of QoS 2 messages that are stored but not yet released. Used only if the session is not persistent.
+   */
   private final BitSet received = new BitSet(0);
 
   private boolean fenced;
@@ -42,21 +45,23 @@ public final class Attachment {
     this.resumed = resumed;
   }
 
-  /** Whether the session was there before this connection. */
+  /**
+   * Returns whether the session existed before this connection.
+   */
   public boolean isResumed() {
     return resumed;
   }
 
-  /** From now on nothing of this connection reaches the store: the next one finds all it did. */
+  /**
+   * Rejects all further writes of this connection, so that the next connection sees every write that this one made.
+   */
   synchronized void fence() {
     fenced = true;
   }
 
   /**
-   * Stores a message. One with QoS 2 is stored once, however often it comes before {@link
-   * #release}.
-   *
-   * @return false for such a repetition
+   * Stores a message. A QoS 2 message is stored only once, however often the client sends it before {@link #release}.
+   * @return false if the message is such a duplicate
    */
   public synchronized CompletionStage<Boolean> publish(Publication message, int packetId) {
     if (fenced) {
@@ -79,7 +84,9 @@ public final class Attachment {
     return hub.world.publish(session.identity.peer(), session.identity.mark(), message, rows);
   }
 
-  /** Forgets the id of a QoS 2 message: the next message with it is a new one. */
+  /**
+   * Releases the packet id of a QoS 2 message, so that the next message with this id is treated as new.
+   */
   public synchronized CompletionStage<Boolean> release(int packetId) {
     if (fenced) {
       return gone();
@@ -104,17 +111,15 @@ public final class Attachment {
   }
 
   /**
-   * The client was told that it is connected, or what became of its filters: messages may follow.
+   * Resumes delivery, after the client has been sent the response to its connect or subscribe request.
    */
   public void proceed() {
     tell(session::proceed);
   }
 
   /**
-   * Adds filters, which get every message that is stored after the answer. Until {@link #proceed}
-   * the client is sent nothing.
-   *
-   * @return one answer for each wish
+   * Adds filters, which receive every message that is stored after the response. Delivery to the client is paused until {@link #proceed}.
+   * @return one result for each request
    */
   public CompletionStage<List<Wish.Answer>> subscribe(List<Wish> wishes) {
     return vetting
@@ -130,7 +135,9 @@ public final class Attachment {
                     .toList()));
   }
 
-  /** Removes filters by their texts; says of each whether it was there. */
+  /**
+   * Removes filters by their text, and returns for each filter whether it existed.
+   */
   public CompletionStage<List<Boolean>> unsubscribe(List<String> filters) {
     return change(
         () -> filters.stream().map(it -> hub.subscriptions.unsubscribe(session, it)).toList());
@@ -148,15 +155,16 @@ public final class Attachment {
         });
   }
 
-  /** The client has a message with QoS 1. */
+  /**
+   * Records that the client has acknowledged a QoS 1 message.
+   */
   public void acknowledged(int packetId) {
     tell(() -> hub.deliveries.acknowledged(session, packetId, 1));
   }
 
   /**
-   * The client has a message with QoS 2.
-   *
-   * @param accepted false if it refuses it, and waits for no release
+   * Records that the client has received a QoS 2 message.
+   * @param accepted false if the client rejects the message and expects no release
    */
   public void received(int packetId, boolean accepted) {
     tell(() -> {
@@ -168,12 +176,16 @@ public final class Attachment {
     });
   }
 
-  /** The client has released the id of a message with QoS 2. */
+  /**
+   * Records that the client has released the packet id of a QoS 2 message.
+   */
   public void completed(int packetId) {
     tell(() -> hub.deliveries.completed(session, packetId));
   }
 
-  /** See {@link Link#hasRoom}. */
+  /**
+   * Signals that the connection can accept messages again. See {@link Link#hasRoom}.
+   */
   public void roomAgain() {
     tell(session::wake);
   }
@@ -194,10 +206,9 @@ public final class Attachment {
   }
 
   /**
-   * The connection has ended.
-   *
-   * @param expirySeconds for how long the session stays
-   * @param vanished whether its will counts
+   * Detaches the session after its connection has closed.
+   * @param expirySeconds how long the session is kept
+   * @param vanished whether the will is to be published
    */
   public void leave(long expirySeconds, boolean vanished) {
     hub.world.mailbox().execute(() -> hub.sessions.leave(session, expirySeconds, vanished));

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Sends messages to sessions, and hears what became of them. */
+/**
+ * Delivers messages to sessions and processes their acknowledgements.
+ */
 final class Deliveries {
 
   private static final int RETAINED_PAGE = 200;
@@ -23,7 +25,9 @@ final class Deliveries {
 
   private final World world;
 
-  /** A stored message, which is decoded when the first session needs it. */
+  /**
+   * A stored message that is decoded when the first session needs it.
+   */
   static final class Arrival {
     private final Message message;
     private final String path;
@@ -47,10 +51,9 @@ final class Deliveries {
   }
 
   /**
-   * Sends a message of a queue, once for all the filters that want it.
-   *
-   * @param late whether it is passed over if its QoS is 0
-   * @return false if it has to be offered again
+   * Delivers a message from a queue, once for all matching filters of the session.
+   * @param late whether to skip the message if its QoS is 0
+   * @return false if the message must be offered again
    */
   boolean offer(Session session, Arrival arrival, List<Subscribed> matching, boolean late) {
     QueueId queue = arrival.message.queueId();
@@ -68,7 +71,7 @@ final class Deliveries {
       return false;
     }
     if (session.flights.holds(queue.topic())) {
-      // The topic can be read again, and what is unfinished comes first.
+      // The topic is readable again, and its unacknowledged messages must be resent first.
       session.wake();
       return false;
     }
@@ -76,12 +79,14 @@ final class Deliveries {
     return true;
   }
 
-  /** A user with another secret is to log in again, and must miss nothing meanwhile. */
+  /**
+   * Returns whether the user's credentials are still valid, and disconnects the client if not. A user whose secret has changed must log in again, and must not miss messages meanwhile.
+   */
   boolean isKnown(Session session) {
     boolean known = world.rights().isKnown(session.identity.peer().caller());
     if (!known) {
       session.dismiss(
-          Link.Ending.NOT_AUTHORIZED, "the user was deleted or disabled, or has another secret");
+          Link.Ending.NOT_AUTHORIZED, "the user was deleted or disabled, or its secret has changed");
     }
     return known;
   }
@@ -134,9 +139,8 @@ final class Deliveries {
 
   /**
    * Sends a new message.
-   *
-   * @param finished runs when the client has it
-   * @return false if it is too large for the client
+   * @param finished runs when the delivery is complete
+   * @return false if the message is too large for the client
    */
   boolean send(
       Session session,
@@ -154,7 +158,8 @@ final class Deliveries {
       session.change();
     }
     if (message.qos() == 2) {
-      // After a crash it has to come with the same id, by which the client knows it.
+      // After a crash the message must be resent with the same packet id, which the client uses to
+      // detect duplicates.
       session.sayDurably(weight(message), () -> session.send(message));
     } else {
       session.say(weight(message), () -> session.send(message));
@@ -167,7 +172,9 @@ final class Deliveries {
     return message.publication().sizeBytes() + Session.WORD_BYTES;
   }
 
-  /** The client has a message with QoS 1, or will not have one with QoS 2. */
+  /**
+   * Handles the acknowledgement of a QoS 1 message, or the rejection of a QoS 2 message.
+   */
   void acknowledged(Session session, int packetId, int qos) {
     Flights.Flight flight = session.flights.find(packetId);
     if (flight != null && flight.qos == qos && !flight.isReleased()) {
@@ -175,7 +182,9 @@ final class Deliveries {
     }
   }
 
-  /** The client has a message with QoS 2. */
+  /**
+   * Handles the client's receipt of a QoS 2 message.
+   */
   void received(Session session, int packetId) {
     Flights.Flight flight = session.flights.find(packetId);
     if (flight == null) {
@@ -185,14 +194,18 @@ final class Deliveries {
     }
   }
 
-  /** Once the client has released the id, it would take the same message for a new one. */
+  /**
+   * Persists the release before sending it: once the client has released the packet id, a resent message would be treated as new.
+   */
   private void release(Session session, Flights.Flight flight) {
     flight.release();
     session.flights.sent(flight);
     session.sayDurably(Session.WORD_BYTES, () -> session.link.release(flight.id));
   }
 
-  /** The client has released the id. */
+  /**
+   * Handles the client's confirmation that the packet id is released.
+   */
   void completed(Session session, int packetId) {
     Flights.Flight flight = session.flights.find(packetId);
     if (flight != null && flight.isReleased()) {
@@ -206,7 +219,9 @@ final class Deliveries {
     session.wake();
   }
 
-  /** Sends again what the connection before left unfinished, in its order. Blocks. */
+  /**
+   * Resends, in order, the messages that the previous connection left unacknowledged. Blocks.
+   */
   void resend(Session session) {
     for (Flights.Flight flight : session.flights.toResend()) {
       if (!session.hasRoomToResend() || !isKnown(session)) {
@@ -238,7 +253,9 @@ final class Deliveries {
     }
   }
 
-  /** A newer retained message with QoS 0 does not come from its queue, and the client has none. */
+  /**
+   * Sends the newer retained message of the path if its QoS is 0. Such a message is not delivered from its queue, so the client would otherwise have no retained message.
+   */
   private void replace(Session session, SessionRow.Unfinished flight) {
     if (flight.source() instanceof SessionRow.OfPath it && mayRead(session, it.path())) {
       world
@@ -254,7 +271,9 @@ final class Deliveries {
     }
   }
 
-  /** Empty if the message is gone, or no longer for this client. */
+  /**
+   * Builds the redelivery of a message. Returns empty if the message is gone or can no longer be sent to this client.
+   */
   private Optional<Outgoing> again(Session session, SessionRow.Unfinished flight) {
     Optional<Published> found =
         switch (flight.source()) {
@@ -275,7 +294,9 @@ final class Deliveries {
         .filter(session.link::takes);
   }
 
-  /** One that has replaced it is no repetition, and comes from its queue. */
+  /**
+   * Returns the retained message unless it has been replaced. A replacement is not a redelivery, and is delivered from its queue.
+   */
   private Optional<Published> unchanged(SessionRow.OfPath sent) {
     return world
         .services()
@@ -297,8 +318,7 @@ final class Deliveries {
   }
 
   /**
-   * Goes on with the retained messages for a new filter. Each is read when there is room for it, so
-   * it is never older than one that the session got live. Blocks.
+   * Continues sending the retained messages for a new filter. Each message is read only when the session has room, so it is never older than a message that the session received live. Blocks.
    */
   void greet(Subscribed subscribed) {
     Session session = subscribed.session;
@@ -335,7 +355,9 @@ final class Deliveries {
     }
   }
 
-  /** One that was sent after the subscription began; a time in the future is a wrong clock's. */
+  /**
+   * Returns whether the message was published after the subscription began, and so is delivered from its queue. A timestamp in the future is attributed to a wrong clock.
+   */
   private boolean comesLive(Published message, Subscribed subscribed) {
     return Math.min(message.publication().qos(), subscribed.filter.qos()) > 0
         && message.sinceMs() > subscribed.sinceMs
@@ -349,7 +371,7 @@ final class Deliveries {
     }
     List<String> paths = new ArrayList<>();
     if (after.isEmpty() && literal.length() > 1) {
-      // "a/#" wants "a" too.
+      // "a/#" also matches "a".
       paths.add(literal.substring(0, literal.length() - 1));
     }
     String last = after.startsWith(literal) ? after : "";

@@ -2,20 +2,28 @@ package io.escrowmq.device.topics;
 
 import java.security.SecureRandom;
 
-/** Numbers that nobody can guess. Thread-safe. */
+/**
+ * A source of cryptographically secure random numbers. Thread-safe.
+ */
 public final class DeviceRandomness {
 
   private final SecureRandom random = new SecureRandom();
 
-  /** Those of the machine. */
+  /**
+   * Uses the platform's default secure generator.
+   */
   public DeviceRandomness() {}
 
-  /** Any. */
+  /**
+   * Returns a random long.
+   */
   public long number() {
     return random.nextLong();
   }
 
-  /** So many bytes. */
+  /**
+   * Returns the given number of random bytes.
+   */
   public byte[] bytes(int count) {
     byte[] bytes = new byte[count];
     random.nextBytes(bytes);

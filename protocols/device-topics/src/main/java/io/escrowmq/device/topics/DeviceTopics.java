@@ -29,12 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The topics of a broker as devices know them, for one protocol. Thread-safe. Stages fail with a
- * {@link BrokerException}.
+ * Gives one device protocol access to the topics of a broker. Thread-safe. Stages fail with a {@link BrokerException}.
  */
 public final class DeviceTopics implements AutoCloseable {
 
-  /** Most messages that a client is sent and has not acknowledged. */
+  /**
+   * The maximum number of unacknowledged messages in flight to one client.
+   */
   public static final int MOST_UNACKNOWLEDGED = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(DeviceTopics.class);
@@ -49,11 +50,9 @@ public final class DeviceTopics implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
-   * Does nothing yet.
-   *
-   * @param place with the broker of devices behind it
-   * @param mostStoredPerUser most sessions of a user that outlive their connections. Only one
-   *     protocol of a broker can have such sessions and wills; the others say 0
+   * Creates the instance without starting it.
+   * @param place must have a local device broker
+   * @param mostStoredPerUser the maximum number of persistent sessions per user. Only one protocol of a broker can have persistent sessions and wills; the others pass 0
    */
   public DeviceTopics(String protocol, DevicePlace place, TimeSource time, int mostStoredPerUser) {
     DeviceServices services = place.here().orElseThrow();
@@ -64,24 +63,29 @@ public final class DeviceTopics implements AutoCloseable {
     this.thread = Thread.ofPlatform().name(protocol + "-sessions").daemon().unstarted(hub::run);
   }
 
-  /** Begins to serve; what is stored is read before the first session begins. Once. */
+  /**
+   * Starts the event loop, which reads the stored state before the first session begins. Call once.
+   */
   public void start() {
     thread.start();
   }
 
-  /** For how long a session can outlive its connection: its messages are not kept longer. */
+  /**
+   * Returns the maximum session expiry, which is bounded by the message retention.
+   */
   public long mostExpirySeconds() {
     return Math.clamp(world.services().log().retention().toSeconds(), 1, MOST_SECONDS);
   }
 
-  /** What callers may do. */
+  /**
+   * Returns the permission checks for paths.
+   */
   public PathRights rights() {
     return world.rights();
   }
 
   /**
-   * Gives a connection its session, and takes that from another connection. Until {@link
-   * Attachment#proceed} the client is sent nothing. Never blocks.
+   * Attaches a connection to its session, taking the session over from any other connection. Delivery to the client is paused until {@link Attachment#proceed}. Never blocks.
    */
   public CompletionStage<Attachment> attach(Hello hello, Link link) {
     return world
@@ -91,7 +95,8 @@ public final class DeviceTopics implements AutoCloseable {
           if (hello.will().isPresent()) {
             Peer peer = hello.peer();
             Publication will = hello.will().get().message();
-            // What is wrong with it can be told now, and not when it is due.
+            // Validates the will here, because an error cannot be reported to the client when the
+            // will is due.
             SendRequest _ = StoredForm.request(will, 0, peer.address(), 0);
             world.rights().requireToPublish(peer.caller(), will.path());
           }
@@ -103,21 +108,24 @@ public final class DeviceTopics implements AutoCloseable {
         });
   }
 
-  /** Stores a message of a client that has no session. Never blocks. */
+  /**
+   * Stores a message from a client without a session. Never blocks.
+   */
   public CompletionStage<Boolean> publish(Peer peer, Publication message) {
     return world.publish(peer, 0, message, List.of());
   }
 
-  /** The same once, however often it comes with this key. It is not retained. */
+  /**
+   * Stores a message from a client without a session, at most once per key. The message is not retained.
+   */
   public CompletionStage<SendServices.SentOnce> publishOnce(
       Peer peer, Publication message, SendServices.SendKey key) {
     return world.publishOnce(peer, message, key);
   }
 
   /**
-   * The retained message of a path. Blocks.
-   *
-   * @throws BrokerException if it is no path, or the caller may not read it
+   * Returns the retained message of a path. Blocks.
+   * @throws BrokerException if the path is invalid or the caller may not read it
    */
   public Optional<Publication> retained(Caller caller, String path) {
     DevicePaths.checkPath(path);
@@ -139,17 +147,19 @@ public final class DeviceTopics implements AutoCloseable {
   }
 
   /**
-   * Looks whether other brokers have got topics that devices read. Blocks; call it now and then.
+   * Checks whether other brokers have acquired topics that devices subscribe to. Blocks; call periodically.
    */
   public void watchCluster() {
     try {
       vetting.watch(hub.feeds.named());
     } catch (BrokerException e) {
-      LOG.debug("Where the topics of devices are is asked again later: {}", e.describe());
+      LOG.debug("Could not look up the brokers of device topics; retrying later: {}", e.describe());
     }
   }
 
-  /** Adds gauges and counters, for metrics. Cheap. */
+  /**
+   * Adds the gauges and counters for metrics. Cheap.
+   */
   public void addTo(Map<String, Long> statistics) {
     statistics.put("sessions-connected", hub.sessions.directory.connected());
     statistics.put("sessions-stored", hub.sessions.directory.stored());
@@ -161,8 +171,7 @@ public final class DeviceTopics implements AutoCloseable {
   }
 
   /**
-   * Writes where the sessions are, and ends. Those that have not left stay as after a crash, so
-   * that their wills wait for them to come back. Idempotent.
+   * Persists the session offsets and stops the event loop. Sessions that are still connected are left as after a crash, so their wills are delayed to let the clients reconnect. Idempotent.
    */
   @Override
   public void close() {
@@ -177,7 +186,7 @@ public final class DeviceTopics implements AutoCloseable {
       boolean _ = world.mailbox().ask(hub::save).get(LAST_WRITE.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn(
-          "Where the sessions of devices are was not written; some get messages again ({})",
+          "Could not persist the offsets of device sessions; some devices will receive" + " duplicates ({})",
           e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -12,7 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Every session by its key. Of one that is away, only this entry is in memory. */
+/**
+ * Indexes all sessions by key. For a disconnected session, only its entry here is in memory.
+ */
 final class Directory {
 
   private final NavigableMap<SessionKey, Entry> entries = new TreeMap<>();
@@ -21,12 +23,16 @@ final class Directory {
   private final AtomicLong stored = new AtomicLong();
   private long firstEndMs = Long.MAX_VALUE;
 
-  /** A session. */
+  /**
+   * A connected or disconnected session.
+   */
   sealed interface Entry {
 
     long incarnation();
 
-    /** Whether it has a row. */
+    /**
+     * Returns whether the session is persistent, that is, has a row.
+     */
     boolean isStored();
   }
 
@@ -43,7 +49,9 @@ final class Directory {
     }
   }
 
-  /** Its end is by {@link World#steadyMs}: a wrong clock must not end it. */
+  /**
+   * A disconnected session. The expiry uses {@link World#steadyMs}, so that a wrong wall clock cannot expire the session.
+   */
   record Away(long incarnation, long endsAtMs) implements Entry {
 
     @Override
@@ -86,17 +94,23 @@ final class Directory {
     return storedByUser.getOrDefault(user, 0);
   }
 
-  /** On any thread. */
+  /**
+   * Returns the number of connected sessions. Thread-safe.
+   */
   long connected() {
     return connected.get();
   }
 
-  /** On any thread. */
+  /**
+   * Returns the number of persistent sessions. Thread-safe.
+   */
   long stored() {
     return stored.get();
   }
 
-  /** Those whose time is over; the caller removes them. */
+  /**
+   * Returns the keys of the expired sessions; the caller removes them.
+   */
   List<SessionKey> expired(long nowMs) {
     if (nowMs < firstEndMs) {
       return List.of();

@@ -7,31 +7,45 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** A queue that connected sessions read. */
+/**
+ * The read state of a queue that connected sessions subscribe to.
+ */
 final class Feed {
 
-  /** Who is further behind has a long way of its own, and waits for the pass of the others. */
+  /**
+   * A session that lags by more messages than this gets no priority, and waits for the shared catch-up pass.
+   */
   static final int NEAR = 16_384;
 
   final QueueId queue;
 
-  /** The first level of its paths. */
+  /**
+   * The first level of the paths in this queue.
+   */
   final String level;
 
   final Set<Lag> behind = new LinkedHashSet<>();
 
-  /** See {@link Pages}. */
+  /**
+   * The cached pages by first offset. See {@link Pages}.
+   */
   final NavigableMap<Long, Pages.Page> pages = new TreeMap<>();
 
-  /** Sessions that are not behind have had everything below it. */
+  /**
+   * Sessions that are not lagging have been offered all messages below this offset.
+   */
   long head;
 
-  /** What its row was last told. */
+  /**
+   * The head that was last written to the reader row.
+   */
   long storedHead = -1;
 
   boolean dropped;
 
-  /** Whether its last read failed. */
+  /**
+   * Whether the last read of the queue failed.
+   */
   boolean failing;
 
   private long sweep;
@@ -44,11 +58,8 @@ final class Feed {
   }
 
   /**
-   * Where to read for those behind that have room; negative if none has. The reader goes on upwards
-   * and takes along whom it passes, so that many who return cost one pass. Every other page is for
-   * who is near the end, and need not wait for that pass.
-   *
-   * @param cursors of those behind that have room
+   * Returns the offset of the next catch-up read, or a negative value if no lagging session has room. The reader sweeps upwards and serves every session that it passes, so many reconnecting sessions share one pass. Every second page is read for the session nearest to the head, if that session is near enough, so that it need not wait for the pass.
+   * @param cursors the cursors of the lagging sessions that have room
    */
   long nextStart(LongStream cursors) {
     long lowest = Long.MAX_VALUE;
@@ -66,7 +77,9 @@ final class Feed {
     return ahead == Long.MAX_VALUE ? lowest : ahead;
   }
 
-  /** The page of the last {@link #nextStart} ended here. */
+  /**
+   * Records the end offset of the page that was read after the last {@link #nextStart}.
+   */
   void passed(long end) {
     sweep = nearestNext ? sweep : end;
     nearestNext = !nearestNext;

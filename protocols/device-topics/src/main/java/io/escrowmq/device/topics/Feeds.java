@@ -16,14 +16,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * The queues that connected sessions read, and their filters. A queue has a feed for as long as a
- * filter is about its topic. For the hub's thread, but for {@link #wants} and {@link #arrived}.
+ * Tracks the queues that connected sessions read, and the filters of those sessions. A queue has a feed as long as a filter covers its topic. Confined to the session event loop, except for {@link #wants} and {@link #arrived}.
  */
 final class Feeds {
 
   final FilterTree tree = new FilterTree();
 
-  /** They may have new messages. */
+  /**
+   * Feeds that may have new messages.
+   */
   final Set<Feed> fresh = new LinkedHashSet<>();
 
   private final DeviceLog log;
@@ -59,9 +60,8 @@ final class Feeds {
   }
 
   /**
-   * Gives every queue of a topic a feed.
-   *
-   * @param awaited whether a filter was there before the queue: then it is read from its beginning
+   * Creates a feed for each queue of the topic that has none.
+   * @param awaited whether a filter existed before the queue, in which case the queue is read from its start
    */
   private List<Feed> grow(String topic, boolean awaited) {
     int queues = log.queues(topic);
@@ -80,12 +80,15 @@ final class Feeds {
     return more;
   }
 
-  /** Begins to read for a filter that is not shared. If that fails, nothing has changed. */
+  /**
+   * Starts reading for a non-shared filter. Changes nothing if it fails.
+   */
   void open(Filter filter) {
     boolean all = DevicePaths.isAboutAllTopics(filter.text());
     String topic = DevicePaths.topicOf(filter.text());
     boolean awaited = all ? wildcards.get() > 0 : wants(topic);
-    // Before the queues are looked at: what comes after that look is then announced.
+    // Counts the filter before reading the queue bounds, so that every later message triggers a
+    // notification.
     count(filter, 1);
     try {
       if (all) {
@@ -101,7 +104,9 @@ final class Feeds {
     }
   }
 
-  /** Undoes {@link #open}. */
+  /**
+   * Reverses {@link #open}.
+   */
   void close(Filter filter) {
     count(filter, -1);
     List<String> topics =
@@ -135,7 +140,9 @@ final class Feeds {
     return byTopic.values().stream().flatMap(List::stream);
   }
 
-  /** The topics that filters name. On any thread. */
+  /**
+   * Returns the topics that filters name explicitly. Thread-safe.
+   */
   List<String> named() {
     return List.copyOf(named.keySet());
   }

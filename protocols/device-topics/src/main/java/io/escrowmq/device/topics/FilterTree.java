@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the filters that want a path, in a time that does not depend on how many there are. */
+/**
+ * A trie that finds the filters matching a path, in a time that is independent of the total number of filters.
+ */
 final class FilterTree {
 
   private final Node root = new Node();
@@ -46,7 +48,9 @@ final class FilterTree {
     }
   }
 
-  /** The filters that want a path, by their sessions. */
+  /**
+   * Returns the filters that match a path, grouped by session.
+   */
   Map<Session, List<Subscribed>> match(String path) {
     Map<Session, List<Subscribed>> found = new LinkedHashMap<>();
     List<String> levels = DevicePaths.levels(path);

@@ -9,31 +9,43 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that a session was sent and has not finished, oldest first. */
+/**
+ * The messages that were sent to a session and are not fully acknowledged, oldest first.
+ */
 final class Flights {
 
   private static final int MOST_ID = 0xFFFF;
 
   private final Map<Integer, Flight> byId = new LinkedHashMap<>();
 
-  /** Those of the unsent ones whose topics could not be read; all other topics go on. */
+  /**
+   * Messages that could not be resent because their topics were unreadable. Delivery continues for all other topics.
+   */
   private final Set<Flight> held = new HashSet<>(0);
 
   private int unsent;
   private int lastId;
 
-  /** One of them. */
+  /**
+   * One unacknowledged message.
+   */
   static final class Flight {
     final int id;
     final int qos;
 
-    /** What its row says; null for one of a shared subscription, which its group keeps. */
+    /**
+     * The state persisted in the session row; null for a message of a shared subscription, which its consumer group tracks.
+     */
     SessionRow.@Nullable Unfinished stored;
 
-    /** Tells its group. */
+    /**
+     * Runs when the delivery is complete, to acknowledge the message to its consumer group.
+     */
     final Runnable finished;
 
-    /** Whether this connection has had it. */
+    /**
+     * Whether the message has been sent on the current connection.
+     */
     private boolean sent;
 
     Flight(int id, int qos, SessionRow.@Nullable Unfinished stored, Runnable finished) {
@@ -56,9 +68,8 @@ final class Flights {
   }
 
   /**
-   * Those of the connection before.
-   *
-   * @param any where ids go on: a late word about an id that a crash forgot hardly hits a new one
+   * Starts with the unacknowledged messages of the previous connection.
+   * @param any the seed for new packet ids, so that a late acknowledgement of an id lost in a crash is unlikely to match a new message
    */
   Flights(List<SessionRow.Unfinished> earlier, long any) {
     earlier.forEach(
@@ -101,22 +112,30 @@ final class Flights {
     return byId.size();
   }
 
-  /** How many this connection has had. */
+  /**
+   * Returns the number of messages that have been sent on the current connection.
+   */
   int underWay() {
     return byId.size() - unsent;
   }
 
-  /** Whether one has to be sent again before any new message. */
+  /**
+   * Returns whether a message must be resent before any new message.
+   */
   boolean isResending() {
     return unsent > held.size();
   }
 
-  /** It cannot be sent again for now. */
+  /**
+   * Marks a message that currently cannot be resent.
+   */
   void hold(Flight flight) {
     held.add(flight);
   }
 
-  /** Whether new messages of a topic have to wait for one that is held. */
+  /**
+   * Returns whether new messages of a topic must wait for a message that cannot be resent yet.
+   */
   boolean holds(String topic) {
     return !held.isEmpty()
         && held.stream()

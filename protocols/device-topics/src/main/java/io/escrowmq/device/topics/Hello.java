@@ -4,19 +4,17 @@ import io.escrowmq.device.topics.messages.Publication;
 import java.util.Optional;
 
 /**
- * How a client begins.
- *
- * @param cleanStart whether a session that it has ends now
- * @param expirySeconds for how long its session outlives the connection
- * @param window most messages that it is sent and has not acknowledged
+ * The parameters with which a client connects.
+ * @param cleanStart whether to discard the client's existing session
+ * @param expirySeconds how long the session outlives the connection
+ * @param window the maximum number of unacknowledged messages in flight to the client
  */
 public record Hello(
     Peer peer, boolean cleanStart, long expirySeconds, int window, Optional<Will> will) {
 
   /**
-   * What is sent if the client vanishes.
-   *
-   * @param delaySeconds how long after that, unless it is back or its session ends before
+   * The message that is published if the client disconnects unexpectedly.
+   * @param delaySeconds the delay after the disconnect. The will is cancelled if the client resumes its session earlier, and published earlier if the session ends
    */
   public record Will(Publication message, long delaySeconds) {}
 }

@@ -9,15 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that owns all sessions of a protocol. It reads the store itself, and never waits for a
- * write.
+ * The event loop that owns all sessions of a protocol. It reads the store synchronously, but never waits for a write.
  */
 final class Hub {
 
   private static final Logger LOG = LoggerFactory.getLogger(Hub.class);
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** So much of what was acknowledged is forgotten by a crash. */
+  /**
+   * The checkpoint interval. A crash loses the acknowledgements since the last checkpoint.
+   */
   private static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   final World world;
@@ -28,7 +29,9 @@ final class Hub {
 
   private final Readers readers;
 
-  /** Why no session can begin; null once what was stored is read. */
+  /**
+   * The reason why no session can begin; null once the stored state has been read.
+   */
   private @Nullable String unready;
 
   private long tickNanos;
@@ -36,9 +39,8 @@ final class Hub {
   private volatile boolean stopped;
 
   /**
-   * Does nothing yet.
-   *
-   * @param mostStoredPerUser 0 where sessions end with their connections, and have no wills
+   * Creates the event loop without running it.
+   * @param mostStoredPerUser 0 if sessions end with their connections and have no wills
    */
   Hub(World world, int mostStoredPerUser) {
     this.world = world;
@@ -79,7 +81,7 @@ final class Hub {
       readers.step();
       write(now);
     } catch (RuntimeException e) {
-      LOG.error("A turn of the sessions of devices failed; the next one follows", e);
+      LOG.error("An iteration of the device session loop failed; the loop continues", e);
     }
   }
 
@@ -105,7 +107,7 @@ final class Hub {
     } catch (RuntimeException e) {
       String why = "the stored sessions cannot be read: " + e.getMessage();
       if (!why.equals(unready)) {
-        LOG.warn("No device can connect, because {}; trying again", why);
+        LOG.warn("No device can connect, because {}; retrying", why);
       }
       unready = why;
     }
@@ -117,7 +119,9 @@ final class Hub {
     }
   }
 
-  /** What is oldest first: unfinished messages, retained ones, then groups and queues. */
+  /**
+   * Delivers the oldest messages first: unacknowledged messages, then retained messages, then those of consumer groups and queues.
+   */
   private void serve(Session session) {
     try {
       deliveries.resend(session);
@@ -129,7 +133,9 @@ final class Hub {
     }
   }
 
-  /** Writes where the sessions are; the answer comes when that is durable. */
+  /**
+   * Persists the session offsets, and completes the future when they are durable.
+   */
   void save(CompletableFuture<Boolean> saved) {
     sessions.writeDue();
     sessions.checkpoint();

@@ -1,18 +1,26 @@
 package io.escrowmq.device.topics;
 
-/** Where a session is in a queue, while the reader at the end is beyond that. */
+/**
+ * The position of a session in a queue while the session lags behind the head reader.
+ */
 final class Lag {
 
   final Session session;
   final Feed feed;
 
-  /** Messages below it came while the session was away. */
+  /**
+   * Messages below this offset arrived while the session was disconnected.
+   */
   final long liveFrom;
 
-  /** The first offset that it has not had. */
+  /**
+   * The first offset that the session has not been offered.
+   */
   long cursor;
 
-  /** Whether it goes along with the page that is being read. */
+  /**
+   * Whether the session is served from the page that is being read.
+   */
   boolean riding;
 
   private Lag(Session session, Feed feed, long cursor, long liveFrom) {
@@ -30,7 +38,7 @@ final class Lag {
   }
 
   /**
-   * Its row may keep the earlier cursor: what it was sent on the way has changed the row anyway.
+   * Advances the cursor. The session row may keep the earlier cursor, because any message delivered in between has already marked the row as stale.
    */
   void moveTo(long offset) {
     cursor = offset;
@@ -40,7 +48,9 @@ final class Lag {
     }
   }
 
-  /** The session has no room for the message at this offset; its other queues come first. */
+  /**
+   * Stops at an offset for which the session has no room. If the cursor has advanced, the session's other queues are served first.
+   */
   void stopAt(long offset) {
     riding = false;
     if (offset > cursor) {

@@ -2,41 +2,60 @@ package io.escrowmq.device.topics;
 
 import io.escrowmq.device.topics.messages.Outgoing;
 
-/** A session's way to its client, implemented by the protocol. No method blocks. */
+/**
+ * A session's connection to its client, implemented by the protocol. No method blocks.
+ */
 public interface Link {
 
   /**
-   * Whether the client has taken enough of what it was sent. After a no, the protocol calls {@link
-   * Attachment#roomAgain} when it has.
+   * Returns whether the connection can accept another message. After returning false, the protocol calls {@link Attachment#roomAgain} once the client has read enough.
    */
   boolean hasRoom();
 
-  /** False if the message is larger than the client accepts. */
+  /**
+   * Returns false if the message is larger than the client accepts.
+   */
   boolean takes(Outgoing message);
 
-  /** Sends a message, after all before it; at the latest with the next {@link #flush}. */
+  /**
+   * Sends a message, in order, no later than the next {@link #flush}.
+   */
   void send(Outgoing message);
 
-  /** No more messages follow for now. */
+  /**
+   * Writes any buffered messages.
+   */
   default void flush() {}
 
-  /** Tells the client to release the id of a QoS 2 message, after all before it. */
+  /**
+   * Sends the release of the packet id of a QoS 2 message, after all earlier messages.
+   */
   void release(int packetId);
 
   /** Closes the connection. */
   void end(Ending why, String text);
 
-  /** Why the server closes a connection. */
+  /**
+   * The reason why the server closes a connection.
+   */
   enum Ending {
-    /** Another connection has the session. */
+    /**
+     * Another connection has taken the session over.
+     */
     TAKEN_OVER,
     /** An operator ended the session. */
     BY_OPERATOR,
-    /** The user may not go on. */
+    /**
+     * The user is no longer authorized.
+     */
     NOT_AUTHORIZED,
-    /** The session is beyond a limit. */
+    /**
+     * The session has exceeded a limit.
+     */
     BEYOND_A_LIMIT,
-    /** The broker refuses something that the session needs. */
+    /**
+     * The broker rejected a request that the session depends on.
+     */
     FAILED
   }
 }

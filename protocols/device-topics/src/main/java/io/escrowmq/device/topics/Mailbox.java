@@ -15,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tasks for the hub's thread. Its length is bounded by those who post: each {@link Attachment} has
- * a limit, and each queue has one arrival in it. Thread-safe.
+ * The task queue of the session event loop. Its length is bounded by the submitters: each {@link Attachment} has a limit, and each message queue has at most one pending arrival notification. Thread-safe.
  */
 final class Mailbox implements Executor {
 
@@ -31,7 +30,9 @@ final class Mailbox implements Executor {
     tasks.add(task);
   }
 
-  /** Runs a task that completes an answer, now or later; what it throws fails the answer. */
+  /**
+   * Submits a task that completes the given future, immediately or later. An exception thrown by the task fails the future.
+   */
   <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     execute(() -> {
@@ -44,7 +45,9 @@ final class Mailbox implements Executor {
     return answer;
   }
 
-  /** The same, and waits for the answer. */
+  /**
+   * Submits a task like {@link #ask}, and waits for the result.
+   */
   <T> T await(Consumer<CompletableFuture<T>> task) {
     try {
       return ask(task).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
@@ -53,8 +56,8 @@ final class Mailbox implements Executor {
     } catch (TimeoutException e) {
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
-          "the sessions of devices did not answer within " + PATIENCE.toSeconds() + " s",
-          "See whether the store is healthy, and ask again; a change may yet happen.",
+          "the device session loop did not respond within " + PATIENCE.toSeconds() + " s",
+          "Check that the store is healthy, and retry; a requested change may still take" + " effect.",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -63,8 +66,7 @@ final class Mailbox implements Executor {
   }
 
   /**
-   * Runs the tasks that are there, waiting so long for the first. All of them: else the readers
-   * would cause acknowledgements faster than they are taken, and new connections wait behind those.
+   * Runs the queued tasks, waiting up to the given time for the first. All queued tasks must run: otherwise the readers would cause acknowledgements faster than they are processed, and new connections would queue behind them.
    */
   void runSome(long waitMs) throws InterruptedException {
     Runnable task = tasks.poll(waitMs, TimeUnit.MILLISECONDS);
@@ -72,7 +74,7 @@ final class Mailbox implements Executor {
       try {
         task.run();
       } catch (RuntimeException e) {
-        LOG.error("A task of the sessions of devices failed; the others go on", e);
+        LOG.error("A task of the device session loop failed; the remaining tasks continue", e);
       }
       task = left > 0 ? tasks.poll() : null;
     }

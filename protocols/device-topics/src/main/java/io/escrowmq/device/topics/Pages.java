@@ -12,14 +12,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads queues page by page. A session that has room for few messages at a time comes back to the
- * same page, so the last ones are kept, up to {@link #MOST_KEPT_BYTES}.
+ * Reads queues page by page. A session with room for only a few messages at a time needs the same page repeatedly, so recent pages are cached, up to {@link #MOST_KEPT_BYTES}.
  */
 final class Pages {
 
   private static final ReadLimits PAGE = new ReadLimits(1_024, 1 << 20);
 
-  /** Each page costs a look at all who are behind, so a crowd gets longer ones. */
+  /**
+   * Each page costs a scan of all lagging sessions, so pages are larger when many sessions lag.
+   */
   private static final ReadLimits LONG_PAGE = new ReadLimits(16_384, 4 << 20);
 
   private static final int CROWD = 1_000;
@@ -34,10 +35,9 @@ final class Pages {
   record Entry(Message message, String path) {}
 
   /**
-   * Consecutive messages.
-   *
-   * @param from the offset of the first; above the wanted one if that message was deleted
-   * @param more whether the queue had more after them
+   * Consecutive messages of a queue.
+   * @param from the offset of the first message; above the requested offset if that message was deleted
+   * @param more whether the queue had further messages
    */
   record Page(Feed feed, long from, List<Entry> entries, long bytes, boolean more) {
 
@@ -54,7 +54,9 @@ final class Pages {
     this.log = log;
   }
 
-  /** From the store. */
+  /**
+   * Reads a page from the store, bypassing the cache.
+   */
   Page read(Feed feed, long offset) {
     return read(feed, offset, PAGE);
   }
@@ -75,7 +77,9 @@ final class Pages {
     return new Page(feed, from, entries, bytes, from + entries.size() < batch.bounds().max());
   }
 
-  /** A page that has the offset, or the first after it. */
+  /**
+   * Returns a page that contains the offset, or else the first page after it.
+   */
   Page around(Feed feed, long offset) {
     Map.Entry<Long, Page> known = feed.pages.floorEntry(offset);
     if (known != null && offset < known.getValue().end()) {
@@ -91,7 +95,9 @@ final class Pages {
     return page;
   }
 
-  /** Forgets the oldest. */
+  /**
+   * Evicts the oldest pages until the cache is within the given size.
+   */
   void forgetBeyond(long bytes) {
     while (keptBytes > bytes) {
       Page oldest = kept.removeFirst();

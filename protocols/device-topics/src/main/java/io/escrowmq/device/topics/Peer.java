@@ -6,13 +6,14 @@ import io.escrowmq.spi.protocol.security.Principal;
 import java.net.InetSocketAddress;
 
 /**
- * A client that has logged in.
- *
- * @param address its own, not that of a server that relays its connection
+ * An authenticated client.
+ * @param address the client's own address, not that of a server that relays the connection
  */
 public record Peer(Caller caller, String clientId, InetSocketAddress address) {
 
-  /** Longest client id, as UTF-8. */
+  /**
+   * The maximum length of a client id, in UTF-8 bytes.
+   */
   public static final int MOST_ID_BYTES = 256;
 
   SessionKey key() {

@@ -9,9 +9,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The topics that some filters read from the queues; shared ones get theirs from a group.
- *
- * @param all whether one of them begins with a wildcard
+ * The topics that a set of filters reads directly from the queues. Shared filters are excluded, because they consume through a group.
+ * @param all whether a filter begins with a wildcard
  */
 record Reach(Set<String> topics, boolean all) {
 
@@ -34,7 +33,9 @@ record Reach(Set<String> topics, boolean all) {
     return of(row.filters().stream().map(SessionRow.Wanted::filter));
   }
 
-  /** Whether a wildcard at the beginning stands for the topic. */
+  /**
+   * Returns whether a leading wildcard matches the topic.
+   */
   static boolean isOrdinary(String topic) {
     return !topic.startsWith(DOLLAR);
   }
@@ -43,7 +44,9 @@ record Reach(Set<String> topics, boolean all) {
     return topics.contains(topic) || (all && isOrdinary(topic));
   }
 
-  /** Those of some topics that are read. */
+  /**
+   * Returns those of the given topics that are subscribed to.
+   */
   Stream<String> among(Collection<String> known) {
     return all ? known.stream().filter(this::has) : topics.stream().filter(known::contains);
   }

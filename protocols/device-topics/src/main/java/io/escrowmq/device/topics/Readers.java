@@ -9,14 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Two readers for each queue. The one at the end compares each new message with all filters once. A
- * session that has no room for it, or was away, is behind, and the other reader brings it level.
+ * Runs two readers for each queue. The head reader matches each new message against all filters once. A session that has no room for a message, or was disconnected, lags and is served by the catch-up reader until it reaches the head.
  */
 final class Readers {
 
   private static final Logger LOG = LoggerFactory.getLogger(Readers.class);
 
-  /** A session that is further behind skips messages with QoS 0. */
+  /**
+   * A session that lags by more messages than this skips QoS 0 messages.
+   */
   private static final int MOST_BEHIND_WITH_QOS_0 = 100_000;
 
   private final World world;
@@ -33,7 +34,9 @@ final class Readers {
     this.pages = new Pages(world.services().log());
   }
 
-  /** The session may have room for what it has missed. */
+  /**
+   * Schedules catch-up reads for a lagging session, if it has room.
+   */
   void wake(Session session) {
     if (session.hasRoom()) {
       catchingUp.addAll(session.lags.keySet());
@@ -44,13 +47,17 @@ final class Readers {
     return !catchingUp.isEmpty() || !feeds.fresh.isEmpty();
   }
 
-  /** A page of each queue that has something for somebody. */
+  /**
+   * Reads one page of each queue that has messages to deliver.
+   */
   void step() {
     each(catchingUp, this::catchUp);
     each(feeds.fresh, this::readEnd);
   }
 
-  /** Tries again what failed, and lets go of pages. */
+  /**
+   * Schedules the failed reads for a retry, and clears the page cache.
+   */
   void tidy() {
     catchingUp.addAll(failed);
     feeds.fresh.addAll(failed);
@@ -68,7 +75,7 @@ final class Readers {
         }
       } catch (RuntimeException e) {
         if (!feed.failing) {
-          LOG.warn("Devices wait for queue {}: {}", feed.queue, Refusals.of(e).describe());
+          LOG.warn("Delivery to devices is delayed, because queue {} cannot be read: {}", feed.queue, Refusals.of(e).describe());
         }
         feed.failing = true;
         failed.add(feed);
@@ -104,7 +111,7 @@ final class Readers {
       return false;
     }
     if (!world.services().isReadable(feed.queue.topic())) {
-      // Pages that were read before would get past the store's refusal.
+      // Cached pages would bypass the check that the topic is readable.
       failed.add(feed);
       return false;
     }

@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads what the server before left. Sessions that were connected then get the readers' offsets
- * into their own rows, before any reader moves again.
+ * Recovers the state that the previous server left. For sessions that were connected at the time, the reader offsets are copied into the session rows before any reader advances again.
  */
 record Recovery(World world, Directory directory, Wills wills) {
 
-  /** Blocks. If a read fails, nothing has changed. */
+  /**
+   * Runs the recovery. Blocks. Changes nothing if a read fails.
+   */
   void run() {
     Journal journal = world.journal();
     List<Runnable> changes = new ArrayList<>();
@@ -77,7 +78,8 @@ record Recovery(World world, Directory directory, Wills wills) {
         .forEach(topic -> reached.putAll(readers.getOrDefault(topic, Map.of())));
     SessionRow left = row.left(world.storeMs(), reached);
     Bytes lifted = left.value();
-    // Without the readers' offsets it gets messages again, which is better than to lose it.
+    // If the row is too large with the reader offsets, they are omitted: the session receives
+    // duplicates, but is not lost.
     Bytes value =
         lifted.size() <= Tables.MAX_VALUE_BYTES
             ? lifted
@@ -89,7 +91,7 @@ record Recovery(World world, Directory directory, Wills wills) {
   }
 
   /**
-   * The clock may be wrong at a start: unless the store has seen its time pass, it has it again.
+   * Returns the remaining expiry. The clock may be wrong at startup, so a session gets its full expiry again unless the store's own time shows that it has expired.
    */
   private long leftMs(SessionRow row, Map<Duration, Long> tooOld) {
     Duration expiry = Duration.ofSeconds(row.expirySeconds());

@@ -7,14 +7,18 @@ import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the broker's refusal in a failure. Stateless. */
+/**
+ * Extracts the {@link BrokerException} from a failure. Stateless.
+ */
 public final class Refusals {
 
   private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
 
   private Refusals() {}
 
-  /** The refusal; for anything else one that says so, and a line in the log. */
+  /**
+   * Returns the broker exception that caused the failure. Any other failure is logged and wrapped as an internal error.
+   */
   public static BrokerException of(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof CompletionException || cause instanceof ExecutionException)
@@ -32,12 +36,14 @@ public final class Refusals {
         cause);
   }
 
-  /** Whether the same request would be refused again. Else it may pass, or may have been done. */
+  /**
+   * Returns whether the same request would be rejected again. If not, a retry may succeed, or the request may already have taken effect.
+   */
   public static boolean isFinal(BrokerException refusal) {
     return refusal.code().kind() == ErrorCode.Kind.USER;
   }
 
   static BrokerException notServing(String why) {
-    return new BrokerException(ErrorCode.NOT_SERVING, why, "Connect again in a moment.");
+    return new BrokerException(ErrorCode.NOT_SERVING, why, "Reconnect in a moment.");
   }
 }

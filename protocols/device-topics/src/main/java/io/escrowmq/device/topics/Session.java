@@ -7,13 +7,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A session while it has one connection. For the hub's thread. */
+/**
+ * The state of a session during one connection. Confined to the session event loop.
+ */
 final class Session {
 
-  /** Of what waits for rows to be written. */
+  /**
+   * The maximum size of this session's output that waits for row writes.
+   */
   private static final int MOST_WAITING_BYTES = 256 * 1024;
 
-  /** What anything that waits weighs at least. */
+  /**
+   * The minimum size that is accounted for each waiting packet.
+   */
   static final int WORD_BYTES = 64;
 
   final Identity identity;
@@ -21,13 +27,19 @@ final class Session {
   final Flights flights;
   final Map<String, Subscribed> filters = new LinkedHashMap<>();
 
-  /** Where it is behind; the queue that has waited longest is first. */
+  /**
+   * The queues in which the session lags; the queue that has waited longest is first.
+   */
   final Map<Feed, Lag> lags = new LinkedHashMap<>();
 
-  /** Shared subscriptions, also ended ones whose messages are not finished. */
+  /**
+   * The shared subscriptions, including ended ones that still have unacknowledged messages.
+   */
   final List<SharedFeed> shares = new ArrayList<>();
 
-  /** Whether its row says no more than the readers' offsets do. */
+  /**
+   * Whether the session was caught up when its row was last written, so that the reader offsets describe its position.
+   */
   boolean storedLevel;
 
   boolean changed;
@@ -36,7 +48,9 @@ final class Session {
   private long waitingBytes;
 
   private enum State {
-    /** Its client is to get an answer before any message. */
+    /**
+     * The client must be sent a response before any message.
+     */
     PAUSED,
     ATTACHED,
     DISMISSED,
@@ -44,11 +58,10 @@ final class Session {
   }
 
   /**
-   * What does not change while it is connected.
-   *
+   * The attributes that are constant during a connection.
    * @param mark see {@link SessionKey#mark}
-   * @param stored whether it has a row
-   * @param sinceMs when it connected
+   * @param stored whether the session has a row
+   * @param sinceMs the time of the connect
    */
   record Identity(
       Peer peer,
@@ -89,7 +102,9 @@ final class Session {
     world.agenda().forget(this);
   }
 
-  /** Closes its connection, which then leaves as any other. */
+  /**
+   * Closes the connection, which then detaches from the session in the usual way.
+   */
   void dismiss(Link.Ending why, String text) {
     if (state == State.ATTACHED || state == State.PAUSED) {
       state = State.DISMISSED;
@@ -97,7 +112,9 @@ final class Session {
     }
   }
 
-  /** Whether it can be sent a new message. */
+  /**
+   * Returns whether the session can be sent a new message.
+   */
   boolean hasRoom() {
     return !flights.isResending() && hasRoomToResend();
   }
@@ -110,7 +127,9 @@ final class Session {
         && link.hasRoom();
   }
 
-  /** Whether the readers' offsets say all about where it is. */
+  /**
+   * Returns whether the reader offsets fully describe the position of the session.
+   */
   boolean isLevel() {
     return lags.isEmpty()
         && flights.size() == 0
@@ -121,7 +140,9 @@ final class Session {
     world.agenda().woken.add(this);
   }
 
-  /** Its row is out of date. */
+  /**
+   * Marks the session row as stale.
+   */
   void change() {
     if (identity.stored() && !changed) {
       changed = true;
@@ -129,13 +150,17 @@ final class Session {
     }
   }
 
-  /** Hands a message to the link; for a word of {@link #say} and the like. */
+  /**
+   * Passes a message to the connection. Call from an action given to {@link #say} or its variants.
+   */
   void send(Outgoing message) {
     link.send(message);
     world.agenda().unflushed.add(this);
   }
 
-  /** Tells the client something, after all that it was told before. */
+  /**
+   * Runs an action that writes to the client, after all earlier such actions.
+   */
   void say(int bytes, Runnable word) {
     if (waitingBytes == 0) {
       word.run();
@@ -144,7 +169,9 @@ final class Session {
     }
   }
 
-  /** The same once a crash would leave the session as it is now. */
+  /**
+   * Like {@link #say}, but waits until the current state of the session is durable.
+   */
   void sayDurably(int bytes, Runnable word) {
     if (identity.stored()) {
       world.agenda().due.add(this);
@@ -154,7 +181,9 @@ final class Session {
     }
   }
 
-  /** The same once all rows that have changed are written. */
+  /**
+   * Like {@link #say}, but waits until all changed rows are written.
+   */
   void sayAfterRows(int bytes, Runnable word) {
     waitingBytes += bytes;
     world.agenda().countWaiting(bytes);

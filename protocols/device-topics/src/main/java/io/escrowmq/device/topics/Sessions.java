@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The life of sessions: they begin, lose and find connections, are written, and end. */
+/**
+ * Manages the lifecycle of sessions: creation, attaching and detaching connections, persistence and expiry.
+ */
 final class Sessions {
 
   private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
@@ -38,9 +40,8 @@ final class Sessions {
   }
 
   /**
-   * Gives a connection its session. Blocks.
-   *
-   * @param handle makes what the protocol gets, of the session and whether it was there before
+   * Attaches a connection to its session. Blocks.
+   * @param handle creates the protocol's handle from the session and whether the session was resumed
    */
   void attach(
       Hello hello,
@@ -52,7 +53,7 @@ final class Sessions {
     if (directory.find(key) instanceof Directory.Connected old) {
       world.counters().count(World.Event.SESSIONS_TAKEN_OVER);
       world.troubles().takenOver(key);
-      old.session().dismiss(Link.Ending.TAKEN_OVER, "another connection has this client id now");
+      old.session().dismiss(Link.Ending.TAKEN_OVER, "another connection has taken over this client id");
       leave(old.session(), old.session().identity.expirySeconds(), true);
     }
     Optional<SessionRow> earlier = earlier(hello);
@@ -70,14 +71,17 @@ final class Sessions {
     if (session.identity.stored()) {
       session.sayDurably(Session.WORD_BYTES, welcome);
     } else if (writes) {
-      // Also after the will of the connection before: what this one sends comes after that.
+      // Also waits for the will of the previous connection, so that this connection's messages are
+      // stored after the will.
       session.sayAfterRows(Session.WORD_BYTES, welcome);
     } else {
       welcome.run();
     }
   }
 
-  /** Refuses what cannot be kept, and says whether anything has to be written. */
+  /**
+   * Rejects a session that cannot be persisted, and returns whether the connect requires a write.
+   */
   private boolean admit(Hello hello, Directory.@Nullable Entry known) {
     SessionKey key = hello.peer().key();
     boolean hasRow = known != null && known.isStored();
@@ -108,7 +112,9 @@ final class Sessions {
     return goesOn ? row(key) : Optional.empty();
   }
 
-  /** The row of a session. Blocks. */
+  /**
+   * Reads the row of a session. Blocks.
+   */
   Optional<SessionRow> row(SessionKey key) {
     return world.journal().get(DeviceTable.SESSIONS, key.bytes()).map(SessionRow::of);
   }
@@ -130,9 +136,8 @@ final class Sessions {
   }
 
   /**
-   * The connection of a session has ended.
-   *
-   * @param vanished whether its will counts
+   * Detaches a session whose connection has closed.
+   * @param vanished whether the will is to be published
    */
   void leave(Session session, long expirySeconds, boolean vanished) {
     SessionKey key = session.identity.key();
@@ -159,13 +164,14 @@ final class Sessions {
     }
   }
 
-  /** False if it is too large for a row. */
+  /**
+   * Writes the session row. Returns false if the session is too large for a row.
+   */
   private boolean write(Session session, long expirySeconds, long awaySinceMs) {
     Bytes value = subscriptions.rowOf(session, expirySeconds, awaySinceMs).value();
     if (value.size() > Tables.MAX_VALUE_BYTES) {
       LOG.error(
-          "The session of client {} ends: it reads more queues than a row holds. Give it narrower"
-              + " filters",
+          "Ending the session of client {}: it subscribes to more queues than fit in a row." + " Use narrower filters",
           session.identity.key());
       return false;
     }
@@ -174,14 +180,17 @@ final class Sessions {
     return true;
   }
 
-  /** Removes a session that has no connection, if there is one. */
+  /**
+   * Removes a disconnected session, if it exists.
+   */
   private void forget(SessionKey key) {
     Directory.Entry entry = directory.find(key);
     directory.remove(key);
     if (entry != null && entry.isStored()) {
       Journal journal = world.journal();
       journal.delete(DeviceTable.SESSIONS, key.bytes());
-      // By then all that its connection sent is there. What a crash leaves goes at the next start.
+      // By then all writes of the session's connection are visible. Rows that a crash leaves behind
+      // are deleted at the next startup.
       Bytes received = Bytes.wrap(key.below(entry.incarnation()).toArray());
       journal.then(() ->
           journal.scan(
@@ -191,7 +200,9 @@ final class Sessions {
     }
   }
 
-  /** Ends a session, whether it has a connection or not; false if there is none. */
+  /**
+   * Ends a session, connected or not. Returns false if the session does not exist.
+   */
   boolean end(SessionKey key, Link.Ending why, String text) {
     Directory.Entry entry = directory.find(key);
     if (entry instanceof Directory.Connected connected) {
@@ -203,7 +214,9 @@ final class Sessions {
     return entry != null;
   }
 
-  /** Ends what has had its time. */
+  /**
+   * Removes expired sessions and publishes the wills that are due.
+   */
   void expire() {
     for (SessionKey key : directory.expired(world.steadyMs())) {
       world.counters().count(World.Event.SESSIONS_EXPIRED);
@@ -212,14 +225,15 @@ final class Sessions {
     wills.sendDue();
   }
 
-  /** Puts the rows that somebody waits for into the journal. */
+  /**
+   * Queues the writes of the session rows that a response or message is waiting for.
+   */
   void writeDue() {
     Agenda.take(world.agenda().due).forEach(this::writeConnected);
   }
 
   /**
-   * Puts the readers' offsets into the journal, after the rows of sessions that are not level with
-   * them. An idle session, or one that keeps up, writes nothing.
+   * Queues the writes of the reader offsets, after the rows of the sessions that are not caught up. A session that is idle or keeps up needs no write.
    */
   void checkpoint() {
     for (Session session : Agenda.take(world.agenda().changed)) {
@@ -246,7 +260,7 @@ final class Sessions {
           end(
               session.identity.key(),
               Link.Ending.BEYOND_A_LIMIT,
-              "the session reads more queues than can be kept; use narrower filters");
+              "the session subscribes to more queues than can be stored; use narrower filters");
     }
   }
 }

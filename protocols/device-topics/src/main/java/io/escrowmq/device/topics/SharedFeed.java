@@ -36,15 +36,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A session as a member of a consumer group. It asks only while the session has room, and what it
- * has not finished goes back to the group when it ends. For the hub's thread.
+ * Consumes for a session as a member of a consumer group. Messages are fetched only while the session has room, and unacknowledged messages return to the group when the session's connection ends. Confined to the session event loop.
  */
 final class SharedFeed {
 
   private static final Logger LOG = LoggerFactory.getLogger(SharedFeed.class);
   private static final int MOST_AT_ONCE = 32;
 
-  /** Of one answer; further messages are kept as their addresses. */
+  /**
+   * The maximum size of the messages buffered from one POP response; for further messages only the position is kept.
+   */
   private static final int MOST_KEPT_BYTES = 16 << 10;
 
   private static final long LEASE_MS = 60_000;
@@ -63,13 +64,14 @@ final class SharedFeed {
   private boolean refused;
 
   /**
-   * A message that waits for the client to have room.
-   *
-   * @param message null if it is read again then: a client that does not read must not keep memory
+   * A leased message that waits until the client has room.
+   * @param message null if the message is to be read again at delivery, so that a stalled client does not pin memory
    */
   private record Leased(@Nullable Message message, String path, long position, Delivery delivery) {}
 
-  /** The session as the broker sees it. */
+  /**
+   * Represents the session to the broker as a client connection.
+   */
   private record Member(
       Peer peer, String group, String paths, PathRights rights, AtomicBoolean open)
       implements ClientConnection {
@@ -89,7 +91,9 @@ final class SharedFeed {
       return "device";
     }
 
-    /** A question that waits ends without messages once the user has lost a right. */
+    /**
+     * Also returns false once the user has lost the permission, so that a pending long poll ends without messages.
+     */
     @Override
     public boolean isOpen() {
       return open.get() && mayShare();
@@ -121,7 +125,9 @@ final class SharedFeed {
         new Member(peer, filter.group(), filter.paths(), world.rights(), new AtomicBoolean(true));
   }
 
-  /** Does what there is room for; false once there will never be anything to do. */
+  /**
+   * Delivers and fetches as far as the session has room. Returns false once the subscription is closed and has no unacknowledged messages.
+   */
   boolean pump() {
     Session session = subscribed.session;
     while (!waiting.isEmpty() && session.hasRoom() && deliveries.isKnown(session)) {
@@ -142,7 +148,8 @@ final class SharedFeed {
     if (!deliveries.mayRead(session, path)
         || !member.mayShare()
         || !world.services().isReadable(DevicePaths.topicOf(path))) {
-      // The right has just ended. To pass it over would lose it for the members that may have it.
+      // The permission has just been revoked. Skipping the message would lose it for the members
+      // that may read it.
       settle(List.of(delivery));
       return;
     }
@@ -169,12 +176,15 @@ final class SharedFeed {
             filter.retainAsPublished() && message.publication().retain(),
             filter.id() == 0 ? List.of() : List.of(filter.id()));
     if (!deliveries.send(session, outgoing, null, done)) {
-      // It comes again when its lease is over, and ends as a dead letter if no member takes it.
+      // The message is redelivered when its lease expires, and becomes a dead letter if no member
+      // accepts it.
       unfinished.remove(delivery);
     }
   }
 
-  /** Blocks. */
+  /**
+   * Reads the message at a position. Blocks.
+   */
   private Optional<Message> stored(long position) {
     return world.services().broker().as(member.peer().caller()).offsets().at(position);
   }
@@ -207,7 +217,9 @@ final class SharedFeed {
             .whenCompleteAsync(this::answered, world.mailbox());
   }
 
-  /** What a member takes and may not have uses up attempts, and ends as a dead letter. Blocks. */
+  /**
+   * Checks the permission before the POP: messages that a member leases but may not read use up attempts and become dead letters. Blocks.
+   */
   private CompletionStage<PopAnswer> pop(PopRequest request) {
     world.rights().requireToShare(member.peer().caller(), member.paths(), member.group());
     return popping.pop(request);
@@ -216,7 +228,7 @@ final class SharedFeed {
   private static List<Leased> leased(PopAnswer answer) {
     try (answer) {
       if (answer.status() == PopAnswer.Status.TOO_MANY_WAITING) {
-        throw Refusals.notServing("too many consumers wait for messages");
+        throw Refusals.notServing("too many consumers are waiting for messages");
       }
       PopLease lease = answer.lease();
       List<Leased> all = new ArrayList<>();
@@ -247,7 +259,7 @@ final class SharedFeed {
     if (forbidden && !refused) {
       refused = true;
       LOG.info(
-          "Client {} gets nothing of group {} for now: {}",
+          "Client {} currently receives no messages of group {}: {}",
           subscribed.session.identity.key(),
           member.group(),
           refusal.describe());
@@ -270,9 +282,8 @@ final class SharedFeed {
   }
 
   /**
-   * Asks for nothing more, and gives back what the client has not had.
-   *
-   * @param gone whether the client will not finish what it has had either
+   * Stops fetching, and returns the undelivered messages to the group.
+   * @param gone whether to return the delivered but unacknowledged messages too
    */
   void close(boolean gone) {
     member.open().set(false);
@@ -285,7 +296,9 @@ final class SharedFeed {
     settle(back);
   }
 
-  /** What is not acknowledged here, or not given back, comes again when its lease is over. */
+  /**
+   * Acknowledges the finished messages and returns the given ones to the group. If that fails, the messages are redelivered when their leases expire.
+   */
   private void settle(List<Delivery> back) {
     if (finished.isEmpty() && back.isEmpty()) {
       return;
@@ -304,7 +317,7 @@ final class SharedFeed {
             }
           } catch (RuntimeException e) {
             LOG.debug(
-                "Messages of group {} come again: {}", member.group(), Refusals.of(e).describe());
+                "Messages of group {} will be redelivered: {}", member.group(), Refusals.of(e).describe());
           }
         });
   }

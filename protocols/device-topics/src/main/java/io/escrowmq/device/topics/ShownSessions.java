@@ -23,7 +23,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The sessions as operators see them. Thread-safe; most calls wait for the hub. */
+/**
+ * Exposes the sessions to operators. Thread-safe; most calls wait for the session event loop.
+ */
 record ShownSessions(Hub hub) implements DeviceSessions {
 
   @Override
@@ -57,8 +59,8 @@ record ShownSessions(Hub hub) implements DeviceSessions {
     } catch (IllegalArgumentException e) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "this is no cursor of sessions",
-          "Use that of the page before.",
+          "the session cursor is invalid",
+          "Use the cursor that was returned with the previous page.",
           e);
     }
   }
@@ -127,7 +129,7 @@ record ShownSessions(Hub hub) implements DeviceSessions {
           SessionKey key = new SessionKey(user, clientId);
           boolean found = hub.sessions.directory.find(key) != null;
           if (found) {
-            // First: nothing is lost without a record.
+            // The audit record is written first, so that no session is removed without one.
             hub.world.journal().put(record);
             boolean _ =
                 hub.sessions.end(key, Link.Ending.BY_OPERATOR, "an operator ended the session");
@@ -144,7 +146,7 @@ record ShownSessions(Hub hub) implements DeviceSessions {
   @Override
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     DeviceLog log = hub.world.services().log();
-    // A wildcard does not stand for the topics of the system.
+    // A wildcard does not match system topics.
     Set<QueueId> readable =
         queues.stream()
             .filter(it -> log.queues(it.topic()) > 0 && DevicePaths.levelOf(it.topic()).isPresent())

@@ -12,12 +12,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Where stored sessions would go on after a crash. It reads their rows, on any thread; blocks. */
+/**
+ * Computes from the session rows where persistent sessions would resume after a crash. Usable on any thread; blocks.
+ */
 record StoredCursors(Journal journal) {
 
-  /** The lowest offset that a session still needs, for those of the queues that one reads. */
+  /**
+   * Returns the lowest offset that any session still needs, for each of the given queues that a session subscribes to.
+   */
   Map<QueueId, Long> lowest(Set<QueueId> queues) {
-    // First: a session that falls behind is written before the readers move on.
+    // The reader offsets are read first, because the row of a lagging session is written before the
+    // readers advance.
     Map<QueueId, Long> readers = ReaderRow.offsets(journal);
     Map<String, List<QueueId>> byTopic =
         queues.stream().collect(Collectors.groupingBy(QueueId::topic));
@@ -27,7 +32,7 @@ record StoredCursors(Journal journal) {
         Bytes.EMPTY,
         row -> {
           SessionRow session = SessionRow.of(row.value());
-          // Messages with QoS 0 are not kept for anybody.
+          // Messages are not kept for QoS 0 subscriptions.
           Reach.of(
                   session.filters().stream()
                       .map(SessionRow.Wanted::filter)

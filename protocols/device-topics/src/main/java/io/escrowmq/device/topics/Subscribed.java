@@ -12,13 +12,17 @@ final class Subscribed {
   final Session session;
   Filter filter;
 
-  /** As in {@link SessionRow.Wanted}. */
+  /**
+   * The start offsets, as in {@link SessionRow.Wanted}.
+   */
   Map<QueueId, Long> from;
 
   @Nullable String retainedAfter;
   long sinceMs;
 
-  /** Of a shared one, once it has begun. */
+  /**
+   * The group consumer of a shared subscription; null for other subscriptions, and until the subscription is added.
+   */
   @Nullable SharedFeed shared;
 
   Subscribed(Session session, SessionRow.Wanted wanted) {
@@ -29,7 +33,9 @@ final class Subscribed {
     this.sinceMs = wanted.sinceMs();
   }
 
-  /** False for a message that is older than the subscription. */
+  /**
+   * Returns false for a message that is older than the subscription.
+   */
   boolean hasBegun(QueueId queue, long offset) {
     return from.isEmpty() || offset >= from.getOrDefault(queue, 0L);
   }

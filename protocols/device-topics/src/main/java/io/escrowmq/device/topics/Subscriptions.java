@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Begins and ends the filters of connected sessions. */
+/**
+ * Adds and removes the subscriptions of connected sessions.
+ */
 final class Subscriptions {
 
   private static final int MOST_FILTERS = 100;
@@ -26,7 +28,9 @@ final class Subscriptions {
     this.deliveries = deliveries;
   }
 
-  /** Goes on where the row says. Blocks; if that fails, nothing has changed. */
+  /**
+   * Restores the subscriptions and offsets from the session row. Blocks. Changes nothing if it fails.
+   */
   void resume(Session session, SessionRow row) {
     try {
       for (SessionRow.Wanted wanted : row.filters()) {
@@ -59,9 +63,12 @@ final class Subscriptions {
     }
   }
 
-  /** Adds a filter, or changes the one with its text. Blocks. */
+  /**
+   * Adds a filter, or updates the filter with the same text. Blocks.
+   */
   Wish.Answer subscribe(Session session, Wish wish) {
-    // Another member may get a message after its lease, so nobody can promise exactly once.
+    // Another member may receive a message after its lease expires, so exactly-once delivery cannot
+    // be guaranteed.
     Filter filter = wish.filter().isShared() ? wish.filter().atMost(1) : wish.filter();
     Subscribed subscribed = session.filters.get(filter.text());
     boolean fresh = subscribed == null;
@@ -90,7 +97,9 @@ final class Subscriptions {
     return when == Wish.Retained.ALWAYS || (when == Wish.Retained.IF_NEW && fresh);
   }
 
-  /** Says where the filter begins: at the ends of the queues, where the session may not be yet. */
+  /**
+   * Starts reading for the filter and returns its start offsets: the end offsets of the queues in which the session has not yet reached the end.
+   */
   private Map<QueueId, Long> open(Session session, Filter filter) {
     feeds.open(filter);
     Map<QueueId, Long> from = new HashMap<>();
@@ -108,7 +117,9 @@ final class Subscriptions {
     return from;
   }
 
-  /** False if the session has no such filter. */
+  /**
+   * Removes a filter. Returns false if the session has no such filter.
+   */
   boolean unsubscribe(Session session, String text) {
     Subscribed subscribed = session.filters.remove(text);
     if (subscribed == null) {
@@ -131,14 +142,18 @@ final class Subscriptions {
     }
   }
 
-  /** The connection is gone. */
+  /**
+   * Ends all subscriptions of a session whose connection has closed.
+   */
   void endAll(Session session) {
     session.shares.forEach(shared -> shared.close(true));
     List.copyOf(session.lags.values()).forEach(Lag::end);
     session.filters.values().forEach(this::end);
   }
 
-  /** The session as it is now. */
+  /**
+   * Builds the row for the current state of the session.
+   */
   SessionRow rowOf(Session session, long expirySeconds, long awaySinceMs) {
     Map<QueueId, Long> level = new HashMap<>();
     Map<QueueId, Long> behind = new HashMap<>();

@@ -10,13 +10,17 @@ import java.util.SequencedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What went wrong lately; of more than {@link #MOST} the oldest are forgotten. Thread-safe. */
+/**
+ * Tracks recent problems of devices. Beyond {@link #MOST} entries, the oldest are evicted. Thread-safe.
+ */
 final class Troubles {
 
   private static final Logger LOG = LoggerFactory.getLogger(Troubles.class);
   private static final int MOST = 1_000;
 
-  /** A client that lost its network takes its own session over, but not so often in a row. */
+  /**
+   * A client that reconnects after a network failure takes over its own session, but not this many times in a row.
+   */
   private static final int SUSPICIOUS_TAKE_OVERS = 3;
 
   private static final long IN_A_ROW_MS = Duration.ofMinutes(1).toMillis();
@@ -38,7 +42,7 @@ final class Troubles {
     if (add(DeviceTrouble.Kind.CLIENT_ID_SHARED, session, 1, IN_A_ROW_MS)
         == SUSPICIOUS_TAKE_OVERS) {
       LOG.warn(
-          "Connections with the client id {} push each other out; give each device its own",
+          "Connections with the client id {} keep taking over each other's session; give" + " each device its own client id",
           session);
     }
   }
@@ -51,7 +55,7 @@ final class Troubles {
   synchronized void elsewhere(String topic) {
     if (add(DeviceTrouble.Kind.TOPIC_ELSEWHERE, new SessionKey("", topic), 1, ELSEWHERE_MS) == 1) {
       LOG.warn(
-          "Devices get only a part of topic {}: other brokers have it too. Delete it there", topic);
+          "Devices receive only part of topic {}, because other brokers have it too. Delete" + " it on those brokers", topic);
     }
   }
 
@@ -68,13 +72,17 @@ final class Troubles {
     return count;
   }
 
-  /** Those that still matter, newest first. */
+  /**
+   * Returns the problems that are still relevant, newest first.
+   */
   synchronized List<DeviceTrouble> current() {
     long nowMs = time.nowMs();
     return known.reversed().values().stream().filter(it -> matters(it, nowMs - it.atMs())).toList();
   }
 
-  /** How many of them are of a kind. */
+  /**
+   * Returns the number of current problems of a kind.
+   */
   long count(DeviceTrouble.Kind kind) {
     return current().stream().filter(it -> it.kind() == kind).count();
   }

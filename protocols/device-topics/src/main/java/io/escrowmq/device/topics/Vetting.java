@@ -13,13 +13,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Says which filters a client cannot have, before the hub sees them. Thread-safe.
- *
+ * Validates a client's filters before they reach the session event loop. Thread-safe.
  * @param others present if the cluster has other brokers
  */
 record Vetting(World world, Optional<DeviceCluster> others) {
 
-  /** One answer for each wish. Never blocks. */
+  /**
+   * Returns for each request the reason for its rejection, if any. Never blocks.
+   */
   CompletionStage<List<Optional<BrokerException>>> refusals(Peer peer, List<Wish> wishes) {
     Executor where = others.isPresent() ? world.blocking() : Runnable::run;
     return CompletableFuture.supplyAsync(
@@ -48,12 +49,14 @@ record Vetting(World world, Optional<DeviceCluster> others) {
     }
   }
 
-  /** Devices read one broker. Blocks. */
+  /**
+   * Rejects a filter whose topics are not all on this broker, because devices read from only one broker. Blocks.
+   */
   private void requireWhole(DeviceCluster cluster, String filter) {
     if (DevicePaths.isAboutAllTopics(filter)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
-          "the filter '" + filter + "' is about all topics, and other brokers have some of them",
+          "the filter '" + filter + "' covers all topics, and other brokers have some of them",
           "Name the first level, with one subscription for each.");
     }
     String topic = DevicePaths.topicOf(filter);
@@ -63,11 +66,13 @@ record Vetting(World world, Optional<DeviceCluster> others) {
           "other brokers have topic " + topic + " too, and devices would miss that part of it",
           "Create topics for devices on the first broker only.");
     }
-    // Else the first producer would create it on any broker.
+    // Otherwise the first producer could create the topic on any broker.
     world.services().log().createIfAllowed(topic);
   }
 
-  /** Finds topics that came to other brokers after devices had subscribed. Blocks. */
+  /**
+   * Reports topics that appeared on other brokers after devices had subscribed. Blocks.
+   */
   void watch(List<String> topics) {
     others.ifPresent(cluster ->
         topics.stream().filter(cluster::isElsewhere).forEach(world.troubles()::elsewhere));

@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is sent for clients that vanish. A will's row is written before its client hears that it is
- * connected, and deleted in the batch that stores its message.
+ * Publishes the wills of clients that disconnect unexpectedly. A will's row is written before the connect is acknowledged, and deleted in the batch that stores the will message.
  */
 final class Wills {
 
-  /** After a crash every client is gone; its will waits so long for it to come back. */
+  /**
+   * After a crash all clients are disconnected; their wills are delayed by at least this long, so that the clients can reconnect.
+   */
   static final Duration GRACE = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
@@ -39,7 +40,9 @@ final class Wills {
   private final World world;
   private final Map<SessionKey, List<Pending>> bySession = new HashMap<>();
 
-  /** Those whose clients are gone. */
+  /**
+   * The wills whose clients are disconnected.
+   */
   private final Set<Pending> waiting = new LinkedHashSet<>();
 
   private static final class Pending {
@@ -48,7 +51,9 @@ final class Wills {
     private final long delaySeconds;
     private long dueAtMs = Long.MAX_VALUE;
 
-    /** Whether the server went away, and not the client. */
+    /**
+     * Whether the connection ended because the server stopped, rather than the client.
+     */
     private boolean orphan;
 
     Pending(SessionKey session, Bytes row, long delaySeconds) {
@@ -75,7 +80,9 @@ final class Wills {
         .add(new Pending(key, row, will.delaySeconds()));
   }
 
-  /** A will that the server before left. */
+  /**
+   * Schedules a will that the previous server left.
+   */
   void recovered(Bytes row, long delaySeconds) {
     Pending will = new Pending(SessionKey.of(row), row, delaySeconds);
     will.orphan = true;
@@ -84,7 +91,9 @@ final class Wills {
     waiting.add(will);
   }
 
-  /** The connection ended without taking its will back; the session goes on for so long. */
+  /**
+   * Schedules the wills of a connection that closed without cancelling them. A will is due no later than the given session expiry.
+   */
   void lost(SessionKey session, long expirySeconds) {
     long nowMs = world.time().nowMs();
     for (Pending will : List.copyOf(bySession.getOrDefault(session, List.of()))) {
@@ -97,9 +106,8 @@ final class Wills {
   }
 
   /**
-   * The client is back.
-   *
-   * @param resumed whether its session goes on
+   * Publishes or cancels the pending wills of a client that has reconnected.
+   * @param resumed whether the client resumes its session
    */
   void returned(SessionKey session, boolean resumed) {
     long nowMs = world.time().nowMs();
@@ -149,7 +157,9 @@ final class Wills {
     world.journal().then(() -> publish(will));
   }
 
-  /** Once, however often it is tried: the row is the message's precondition. */
+  /**
+   * Publishes a will at most once despite retries: its row is the precondition of the write.
+   */
   private void publish(Pending will) {
     String table = DeviceTable.WILLS.table();
     try {
@@ -179,9 +189,8 @@ final class Wills {
   }
 
   /**
-   * Who left it; empty where nobody logs in.
-   *
-   * @throws BrokerException if the client could not log in in the same way now
+   * Returns the user that registered the will, or empty if authentication is disabled.
+   * @throws BrokerException if the client's credentials are no longer valid
    */
   private Optional<Principal> user(Pending will, WillRow stored) {
     Authority authority = world.services().broker().authority();
@@ -192,8 +201,8 @@ final class Wills {
     if (user.isEmpty() && authority.enforced()) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
-          "its user was deleted or disabled, or has another secret",
-          "The client leaves a new will when it connects again.");
+          "its user was deleted or disabled, or the user's secret has changed",
+          "The client registers a new will when it reconnects.");
     }
     return user;
   }

@@ -5,13 +5,14 @@ import io.escrowmq.spi.protocol.BrokerException;
 import java.util.Optional;
 
 /**
- * A filter that a client asks for.
- *
- * @param retained when it is greeted by the retained messages
+ * A client's request for one filter.
+ * @param retained when the subscription receives the retained messages
  */
 public record Wish(Filter filter, Retained retained) {
 
-  /** When a subscription gets the retained messages. */
+  /**
+   * When a subscription receives the retained messages.
+   */
   public enum Retained {
     ALWAYS,
     IF_NEW,
@@ -19,9 +20,8 @@ public record Wish(Filter filter, Retained retained) {
   }
 
   /**
-   * What became of a wish.
-   *
-   * @param qos that it got, if it was not refused
+   * The result of a subscribe request.
+   * @param qos the granted QoS, unless the request was rejected
    */
   public record Answer(int qos, Optional<BrokerException> refusal) {
 

@@ -19,8 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * What all parts of the sessions work with. Journal, agenda and wills are for the hub's thread.
- *
+ * The dependencies that all session components share. The {@link Journal} and the {@link Agenda} are confined to the session event loop.
  * @param blocking starts a virtual thread for each task
  */
 record World(
@@ -35,7 +34,9 @@ record World(
     Troubles troubles,
     Counters<Event> counters) {
 
-  /** What is counted. */
+  /**
+   * The events that are counted.
+   */
   enum Event {
     MESSAGES_STORED,
     MESSAGES_DELIVERED,
@@ -63,17 +64,23 @@ record World(
         new Counters<>(Event.class));
   }
 
-  /** The wall clock, but never behind the store's time, by which the age of rows is told. */
+  /**
+   * Returns the wall-clock time, but never less than the store's time, which determines the age of rows.
+   */
   long storeMs() {
     return Math.max(time.nowMs(), services.rows().reachedMs());
   }
 
-  /** A clock that nobody sets. */
+  /**
+   * Returns the time of a monotonic clock.
+   */
   long steadyMs() {
     return time.steadyMs();
   }
 
-  /** Stores a message with rows; false if a precondition failed. On any thread; never blocks. */
+  /**
+   * Stores a message atomically with row changes; the result is false if a precondition failed. Thread-safe; never blocks.
+   */
   CompletionStage<Boolean> publish(
       Peer peer, long publisher, Publication message, List<Mutation> rows) {
     SendRequest request;

@@ -1,8 +1,5 @@
 /**
- * Sessions of devices: who wants which paths, where each is in the queues, and what it has not
- * acknowledged. A session has no queue of its own, only offsets into those of the topics. One
- * thread, the {@code Hub}, owns all of it; a device's own messages go past that thread, straight
- * into the store. Start at {@code DeviceTopics}.
+ * Device sessions: their subscriptions, queue offsets and unacknowledged messages. A session has no queue of its own, only offsets into the queues of the topics. One thread, the {@link Hub}, owns all session state; messages that devices publish bypass that thread and go directly to the store. Start at {@code DeviceTopics}.
  */
 @NullMarked
 package io.escrowmq.device.topics;

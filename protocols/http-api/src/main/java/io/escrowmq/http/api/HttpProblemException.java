@@ -14,11 +14,10 @@ public class HttpProblemException extends RuntimeException {
   private final String hint;
 
   /**
-   * A refusal.
-   *
-   * @param code stable, for programs
-   * @param message what happened and why
-   * @param hint what to do next
+   * Creates the exception.
+   * @param code a stable, machine-readable code
+   * @param message the error and its cause
+   * @param hint the remedy
    */
   public HttpProblemException(int statusCode, String code, String message, String hint) {
     super(message, null, false, false);

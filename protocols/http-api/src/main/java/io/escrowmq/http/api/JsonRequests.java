@@ -22,7 +22,9 @@ public final class JsonRequests {
   public static final String HINT =
       "See docs/http.md and docs/operating/rest.md, or GET /api/v1/openapi.json of the REST API.";
 
-  /** Each becomes an object: many short ones would take some fifty times the body's memory. */
+  /**
+   * Each token becomes an object, so many short tokens would take about fifty times the memory of the body.
+   */
   private static final long MAX_TOKENS = 1_000_000;
 
   /** Reads by the same rules as the mapper that Spring configures for the REST API. */
@@ -63,7 +65,7 @@ public final class JsonRequests {
             ? List.of()
             : e.getKnownPropertyIds().stream().map(String::valueOf).sorted().toList();
     return malformed(
-        "The request has a member '" + e.getPropertyName() + "' that means nothing here",
+        "The request has an unknown member '" + e.getPropertyName() + "'",
         Spelling.nearest(e.getPropertyName(), known)
             .map(nearest -> "Did you mean '" + nearest + "'?")
             .orElseGet(() -> "There are: " + String.join(", ", known) + "."));
@@ -76,7 +78,7 @@ public final class JsonRequests {
             .collect(Collectors.joining("."));
     return malformed(
         (path.isEmpty() ? "The request" : "The member '" + path + "'")
-            + " has a value of another kind than it needs",
+            + " has a value of the wrong type",
         HINT);
   }
 
@@ -102,8 +104,8 @@ public final class JsonRequests {
     switch (value) {
       case String text when hasUnpairedSurrogate(text) ->
           throw malformed(
-              "The member '" + name + "' has half a character (a surrogate without the other one)",
-              "Send bytes that are no text as Base64.");
+              "The member '" + name + "' contains an unpaired surrogate",
+              "Send binary data as Base64.");
       case List<?> list -> list.forEach(element -> requireUnicode(name, element));
       case Map<?, ?> map ->
           map.forEach((key, element) -> {

@@ -41,7 +41,9 @@ public final class MessageFields {
     }
   }
 
-  /** Zero for at once. */
+  /**
+   * Returns the delivery time; 0 for immediate delivery.
+   */
   public static long deliverAtMs(Optional<String> at, long delayMs, long nowMs) {
     if (at.isEmpty()) {
       return delayMs == 0 ? 0 : nowMs + delayMs;

@@ -6,12 +6,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The application's properties as requests name them. Stateless. */
+/**
+ * Applies the user properties of a request to a message. Stateless.
+ */
 public final class SentProperties {
 
   private SentProperties() {}
 
-  /** The message with these properties, if any; the ordering key may be one of them. */
+  /**
+   * Returns the message with the given properties, if any. The properties may include the ordering key.
+   */
   public static PlainMessage in(
       PlainMessage message, @Nullable Map<String, @Nullable String> named) {
     if (named == null) {
@@ -21,7 +25,7 @@ public final class SentProperties {
     named.forEach((name, value) -> {
       if (value == null) {
         throw HttpProblemException.invalid(
-            "The property '" + name + "' has no value", "Give it a text, or leave it out.");
+            "The property '" + name + "' has no value", "Give it a string value, or omit it.");
       }
       own.put(name, value);
     });

@@ -39,9 +39,8 @@ public record TransactionHandlers(
   private static final int DEFAULT_LIMIT = 100;
 
   /**
-   * A transaction to open.
-   *
-   * @param checkImmunitySeconds time until the first question
+   * A request to open a transaction.
+   * @param checkImmunitySeconds the time until the first check-back
    */
   public record OpenRequest(
       @Nullable String group, @Nullable String key, @Nullable Integer checkImmunitySeconds) {}
@@ -58,9 +57,8 @@ public record TransactionHandlers(
   public record AddResponse(int sequence, int queue, boolean repeated) {}
 
   /**
-   * A decision.
-   *
-   * @param messages for a commit, the numbers of the messages that become visible
+   * A request to commit or roll back.
+   * @param messages for a commit, the sequence numbers of the messages that become visible
    */
   public record EndRequest(@Nullable String group, @Nullable List<Integer> messages) {}
 
@@ -68,7 +66,9 @@ public record TransactionHandlers(
   public record EndResponse(
       String decision, boolean repeated, List<JointServices.Placed> messages) {}
 
-  /** The answer of a producer group: {@code commit}, {@code rollback}. */
+  /**
+   * The decision of a producer group: {@code commit} or {@code rollback}.
+   */
   public record CheckAnswer(@Nullable String decision) {}
 
   /** {@code POST transactions}. */
@@ -158,7 +158,7 @@ public record TransactionHandlers(
           case "rollback" -> TransactionEntry.Decision.ROLLBACK;
           default ->
               throw HttpProblemException.invalid(
-                  "'decision' is commit or rollback", "Send one of them, or ask again later.");
+                  "'decision' is commit or rollback", "Send one of them, or decide later.");
         };
     String by = user.map(Principal::name).orElseGet(() -> address.getAddress().getHostAddress());
     return switch (checks().answer(handle, group, decision, by)) {

@@ -5,8 +5,7 @@ import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of it.
- *
+ * The result of a request about a transaction.
  * @param outcome "decided", "repeated", "proposed", "rearmed" or "withdrawn"
  */
 public record TransactionOutcome(

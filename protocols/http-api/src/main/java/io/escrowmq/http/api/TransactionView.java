@@ -10,11 +10,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction as JSON. What does not apply, or is forgotten, is left out.
- *
- * @param keys of an undecided one in lists: the keys of its first messages
- * @param queue number of the queue on its topic
- * @param offset of the visible message
+ * A transaction. Values that do not apply or are no longer retained are omitted.
+ * @param keys in lists, the keys of an undecided transaction's first messages
+ * @param queue the number of the queue in the topic
+ * @param offset the offset of the visible message
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TransactionView(
@@ -32,7 +31,9 @@ public record TransactionView(
     @Nullable OpenView open,
     @Nullable DecidedView decided) {
 
-  /** What an undecided one waits for. */
+  /**
+   * The check-back state of an undecided transaction.
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record OpenView(
       String sender,
@@ -41,7 +42,9 @@ public record TransactionView(
       @Nullable Instant lastAskedAt,
       @Nullable String parked) {}
 
-  /** Who decided, how and when. */
+  /**
+   * The decision, with its author and its time.
+   */
   public record DecidedView(
       TransactionEntry.Decision decision, String by, String identity, String reason, Instant at) {}
 
@@ -86,7 +89,9 @@ public record TransactionView(
     }
   }
 
-  /** What waits for a second operator. */
+  /**
+   * A proposed decision that waits for a second operator.
+   */
   public record ProposalView(
       String handle,
       TransactionEntry.Decision decision,
@@ -146,18 +151,24 @@ public record TransactionView(
             .orElse(null));
   }
 
-  /** The moment, or null for 0 and -1, which say that there is none. */
+  /**
+   * Returns the instant, or null for 0 and -1, which mean that there is none.
+   */
   public static @Nullable Instant instant(long ms) {
     return ms <= 0 ? null : Instant.ofEpochMilli(ms);
   }
 
-  /** The topic in {@code topic-number}. */
+  /**
+   * Returns the topic of a queue name of the form {@code topic-number}.
+   */
   public static String topicOf(String queue) {
     int end = queue.lastIndexOf('-');
     return end < 0 ? "" : queue.substring(0, end);
   }
 
-  /** The number in {@code topic-number}. */
+  /**
+   * Returns the number of a queue name of the form {@code topic-number}.
+   */
   public static @Nullable Integer numberOf(String queue) {
     int end = queue.lastIndexOf('-');
     return end < 0 ? null : Integer.valueOf(queue.substring(end + 1));

@@ -11,13 +11,17 @@ import org.eclipse.californium.core.coap.CoAP;
 import org.eclipse.californium.core.coap.MediaTypeRegistry;
 import org.eclipse.californium.core.coap.Response;
 
-/** What a client is told. Stateless. */
+/**
+ * Builds CoAP responses. Stateless.
+ */
 final class Answers {
 
   private static final int LONGEST_TEXT = 400;
   private static final int RETRY_SECONDS = 2;
 
-  /** Of one option; and of all that describe a message, so that a datagram has room for a block. */
+  /**
+   * The maximum size of one option, and of all options that describe a message, so that a datagram still has room for a block.
+   */
   private static final int OPTION_BYTES = 255;
 
   private static final int DESCRIPTION_BYTES = 400;
@@ -58,12 +62,14 @@ final class Answers {
     return message.payload().remaining() <= CoapSettings.MOST_BODY_BYTES;
   }
 
-  /** A message's payload and type. */
+  /**
+   * Returns a response with a message's payload and content format.
+   */
   static Response of(CoAP.ResponseCode code, Publication message) {
     if (!fits(message)) {
       return text(
           CoAP.ResponseCode.NOT_IMPLEMENTED,
-          "the message has %s bytes, and CoAP carries %s here. Read it with another protocol."
+          ("the message has %s bytes, and the limit for CoAP is %s. Read it with another" + " protocol.")
               .formatted(message.payload().remaining(), CoapSettings.MOST_BODY_BYTES));
     }
     byte[] payload = new byte[message.payload().remaining()];
@@ -78,7 +84,9 @@ final class Answers {
     return response;
   }
 
-  /** Adds a message's path and properties; {@code cut=1} says that some had no room. */
+  /**
+   * Adds a message's path and properties as options; {@code cut=1} indicates that some did not fit.
+   */
   static void describe(Publication message, Response response) {
     List<String> all = new ArrayList<>(List.of("path=" + message.path()));
     message

@@ -27,14 +27,16 @@ import org.eclipse.californium.elements.config.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port of this protocol. Thread-safe. */
+/**
+ * The CoAP listener. Thread-safe.
+ */
 final class CoapListener implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(CoapListener.class);
   private static final long LOOK_SECONDS = 10;
 
   /**
-   * For messages that are being stored; who waits for a message is answered when the broker ends.
+   * The time allowed for messages that are being stored. Long polls are answered when the broker stops.
    */
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
 
@@ -47,7 +49,7 @@ final class CoapListener implements ProtocolServer {
     this.threads =
         new ScheduledThreadPoolExecutor(2, Thread.ofPlatform().name("coap-", 0).daemon().factory());
     threads.setRemoveOnCancelPolicy(true);
-    // What is answered after the end has nobody to go to.
+    // Responses after shutdown cannot be delivered, and are discarded.
     threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     ThreadFactory tasks = Thread.ofVirtual().name("coap-request-", 0).factory();
     BrokerServices services = context.devices().here().orElseThrow().broker();
@@ -94,7 +96,7 @@ final class CoapListener implements ProtocolServer {
           ErrorCode.ADDRESS_IN_USE,
           "cannot listen on %s:%s (coap): %s"
               .formatted(settings.bindAddress(), settings.port(), e.getMessage()),
-          "Stop what uses the port, or choose another with "
+          "Stop the process that uses the port, or choose another port with "
               + CoapSettings.PREFIX
               + ".port (0 picks a free one)",
           e);

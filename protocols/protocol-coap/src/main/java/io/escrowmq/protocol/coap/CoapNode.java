@@ -18,9 +18,8 @@ import org.eclipse.californium.core.coap.Request;
 import org.eclipse.californium.core.coap.Response;
 
 /**
- * What all requests of a listener share.
- *
- * @param services with all queues of the broker, for nobody yet
+ * The state that all requests of a listener share.
+ * @param services the services for all queues of the broker, not yet bound to a caller
  * @param blocking starts a virtual thread for each task
  */
 record CoapNode(
@@ -32,28 +31,34 @@ record CoapNode(
     OpenRequests requests,
     Counters<Event> counters) {
 
-  /** What is counted. */
+  /**
+   * The events that are counted.
+   */
   enum Event {
     REQUESTS,
     REQUESTS_REFUSED,
     TRANSFERS_DROPPED
   }
 
-  /** Who makes a request. */
+  /**
+   * Returns the identity of the client that sent a request.
+   */
   Peer peerOf(Request request, String clientId) {
     InetSocketAddress from = request.getSourceContext().getPeerAddress();
     return new Peer(
         new Caller(UserKeys.userOf(request), from.getAddress(), _ -> {}), clientId, from);
   }
 
-  /** The answer to a request that failed. */
+  /**
+   * Returns the response to a failed request.
+   */
   Response refusal(Peer peer, Throwable failure) {
     BrokerException refusal = Refusals.of(failure);
     counters.count(Event.REQUESTS_REFUSED);
     if (!topics.rights().isKnown(peer.caller())) {
       return Answers.text(
           CoAP.ResponseCode.UNAUTHORIZED,
-          "the user was deleted or disabled, or has another secret. Make a new handshake.");
+          "the user was deleted or disabled, or its secret has changed. Perform a new" + " handshake.");
     }
     if (refusal.code() == ErrorCode.NO_PERMISSION) {
       faults.report(PeerFaults.Kind.ACCESS, peer.address(), refusal.describe());

@@ -11,10 +11,14 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.util.List;
 import java.util.Map;
 
-/** Serves devices that speak CoAP. Settings are described at {@link CoapSettings}. Thread-safe. */
+/**
+ * Provides the CoAP protocol. The settings are described in {@link CoapSettings}. Thread-safe.
+ */
 public final class CoapProtocolProvider implements LaterProvider {
 
-  /** Name of the protocol, and the role of its listener. */
+  /**
+   * The name of the protocol, and the role of its listener.
+   */
   static final String ID = "coap";
 
   /** For {@link java.util.ServiceLoader}. */
@@ -30,7 +34,9 @@ public final class CoapProtocolProvider implements LaterProvider {
     return CoapSettings.OPTIONS;
   }
 
-  /** Its port is one of UDP: it is in nobody's way who wants that number of TCP. */
+  /**
+   * Returns no ports, because a UDP port does not conflict with the TCP port of the same number.
+   */
   @Override
   public List<String> ports() {
     return List.of();
@@ -51,7 +57,7 @@ public final class CoapProtocolProvider implements LaterProvider {
     if (context.devices().here().isEmpty()) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "CoAP is served by the first broker only, and this is another one",
+          "CoAP is served by the first broker only, and this is not the first broker",
           "Set " + CoapSettings.PREFIX + ".enabled=false for this broker.");
     }
     return CoapListener.start(

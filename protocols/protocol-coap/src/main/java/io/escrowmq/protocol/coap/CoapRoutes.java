@@ -22,7 +22,9 @@ import org.eclipse.californium.core.network.Exchange;
 import org.eclipse.californium.core.server.ServerMessageDeliverer;
 import org.eclipse.californium.elements.config.Configuration;
 
-/** Gives each request to what answers it, within the limits. Thread-safe. */
+/**
+ * Routes each request to its handler, and enforces the limits on open requests and observations. Thread-safe.
+ */
 final class CoapRoutes extends ServerMessageDeliverer {
 
   static final String RECEIPTS = "r";
@@ -52,7 +54,8 @@ final class CoapRoutes extends ServerMessageDeliverer {
     List<String> levels = request.getOptions().getUriPath();
     boolean readsAPath =
         request.getCode() == CoAP.Code.GET && levels.size() > 1 && levels.getFirst().equals(PATHS);
-    // Beyond the limit it is a plain GET, which tells the client that it does not observe.
+    // Beyond the limit the request is served as a plain GET, whose response tells the client that
+    // it is not observing.
     if (readsAPath && request.isObserve() && observations.size() < mostObservations) {
       return observation(exchange, levels.subList(1, levels.size()));
     }
@@ -107,7 +110,7 @@ final class CoapRoutes extends ServerMessageDeliverer {
   private void requireServing() {
     if (node.requests().isClosed()) {
       throw new BrokerException(
-          ErrorCode.NOT_SERVING, "the server is shutting down", "Ask again when it is back.");
+          ErrorCode.NOT_SERVING, "the server is shutting down", "Retry when the server is back.");
     }
   }
 
@@ -118,9 +121,9 @@ final class CoapRoutes extends ServerMessageDeliverer {
           ErrorCode.THROTTLED,
           "a device may have "
               + MOST_OPEN_OF_A_PEER
-              + " requests open, and all together "
+              + " requests open, and all devices together "
               + MOST_OPEN,
-          "Wait for answers, and ask again.");
+          "Wait for responses, and retry.");
     }
     Request request = exchange.getRequest();
     List<String> levels = request.getOptions().getUriPath();
@@ -148,7 +151,9 @@ final class CoapRoutes extends ServerMessageDeliverer {
     observations.forEach(Observation::look);
   }
 
-  /** The server ends: observers are to come back. */
+  /**
+   * Ends all observations at shutdown, and tells the observers to register again.
+   */
   void endObservations() {
     observations.forEach(it -> it.end(Link.Ending.FAILED, "the server is shutting down"));
   }

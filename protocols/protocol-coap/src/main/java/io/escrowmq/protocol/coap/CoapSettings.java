@@ -12,9 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What an operator set for this protocol.
- *
- * @param dtls whether clients log in, which they do by the handshake of DTLS
+ * The operator's settings for CoAP.
+ * @param dtls whether clients authenticate, which they do in the DTLS handshake
  */
 record CoapSettings(
     String bindAddress,
@@ -24,13 +23,19 @@ record CoapSettings(
     int peers,
     int observations) {
 
-  /** What every key begins with, without the dot. */
+  /**
+   * The prefix of every key, without the trailing dot.
+   */
   static final String PREFIX = "escrowmq.coap";
 
-  /** No setting: says that the server asks who its clients are. */
+  /**
+   * An internal option, not a setting: indicates that the server requires authentication.
+   */
   static final String WITH_USERS = "with-users";
 
-  /** Longest body, either way. */
+  /**
+   * The maximum size of a request or response body.
+   */
   static final int MOST_BODY_BYTES = 64 * 1024;
 
   private static final int PLAIN_PORT = 5683;
@@ -41,9 +46,7 @@ record CoapSettings(
       StorageOption.onOff(
           ListenerRules.ENABLED,
           false,
-          "Serves devices that speak CoAP: with DTLS where users log in; else without, and then only"
-              + " this machine reaches the port, see `allow-insecure-bind`. With `cluster.shards`, only"
-              + " the server that has the first shard listens.");
+          "Serves CoAP devices: with DTLS if authentication is on; otherwise without DTLS," + " and then the port is reachable only from this machine, see" + " `allow-insecure-bind`. With `cluster.shards`, only the server that has the" + " first shard listens.");
   private static final StorageOption PORT =
       new StorageOption(
           "port",
@@ -56,16 +59,18 @@ record CoapSettings(
       StorageOption.number(
           "max-peers",
           10_000,
-          "Most devices that have a session of DTLS, or a long answer under way.");
+          "Maximum number of devices with a DTLS session or a block-wise response in" + " progress.");
   private static final StorageOption OBSERVATIONS =
       StorageOption.number(
-          "max-observations", 10_000, "Most observations, of all devices together.");
+          "max-observations", 10_000, "Maximum number of observations, across all devices.");
 
-  /** All of them, in the order of the manual. */
+  /**
+   * All options, in the order of the manual.
+   */
   static final List<StorageOption> OPTIONS = List.of(ENABLED, PORT, PEERS, OBSERVATIONS);
 
   /**
-   * The options of a listener. Datagrams are not passed on, so only the broker of devices has one.
+   * Returns the options of a listener. Datagrams are not relayed, so only the device broker has a listener.
    */
   static Map<String, String> at(ListenerPlace place, ServerPlan plan) {
     Map<String, String> options = new HashMap<>(plan.of(CoapProtocolProvider.ID));

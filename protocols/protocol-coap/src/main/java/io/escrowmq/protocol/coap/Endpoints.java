@@ -13,13 +13,19 @@ import org.eclipse.californium.scandium.config.DtlsConfig;
 import org.eclipse.californium.scandium.config.DtlsConnectorConfig;
 import org.eclipse.californium.scandium.dtls.cipher.CipherSuite;
 
-/** Sets Californium up, without the file of settings that it would write. Stateless. */
+/**
+ * Configures Californium without the settings file that it would write by default. Stateless.
+ */
 final class Endpoints {
 
-  /** Longer than a client repeats a block. */
+  /**
+   * The timeout of a block-wise transfer, which is longer than a client retransmits a block.
+   */
   static final Duration TRANSFER = Duration.ofSeconds(100);
 
-  /** The usual path of 1,280 bytes has room for such a block and its options. */
+  /**
+   * A block of this size and its options fit into the usual path MTU of 1,280 bytes.
+   */
   private static final int BLOCK_BYTES = 512;
 
   private static final int DATAGRAM_BYTES = 8 * 1024;
@@ -34,7 +40,8 @@ final class Endpoints {
         .set(CoapConfig.PREFERRED_BLOCK_SIZE, BLOCK_BYTES)
         .set(CoapConfig.MAX_MESSAGE_SIZE, BLOCK_BYTES)
         .set(CoapConfig.BLOCKWISE_STATUS_LIFETIME, TRANSFER.toSeconds(), TimeUnit.SECONDS)
-        // Remembers the last 64 requests of each peer, and not all of four minutes.
+        // Deduplicates the last 64 requests of each peer, instead of all requests of the last four
+        // minutes.
         .set(CoapConfig.DEDUPLICATOR, CoapConfig.DEDUPLICATOR_PEERS_MARK_AND_SWEEP)
         .set(UdpConfig.UDP_DATAGRAM_SIZE, DATAGRAM_BYTES)
         .set(UdpConfig.UDP_CONNECTOR_OUT_CAPACITY, MOST_UNSENT)
@@ -43,7 +50,7 @@ final class Endpoints {
         .set(DtlsConfig.DTLS_ROLE, DtlsConfig.DtlsRole.SERVER_ONLY)
         .set(DtlsConfig.DTLS_MAX_CONNECTIONS, settings.peers())
         .set(DtlsConfig.DTLS_RECEIVER_THREAD_COUNT, 1)
-        // A session that is taken up again would not show that it knows the secret of today.
+        // A resumed session would not prove that the client knows the current secret.
         .set(DtlsConfig.DTLS_SERVER_USE_SESSION_ID, false)
         .setAsList(
             DtlsConfig.DTLS_CIPHER_SUITES,

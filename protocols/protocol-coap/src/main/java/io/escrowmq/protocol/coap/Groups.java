@@ -23,8 +23,7 @@ import org.eclipse.californium.core.coap.Response;
 import org.eclipse.californium.core.network.Exchange;
 
 /**
- * The routes below {@code /g} and {@code /r}: one message for a member of a group, and its end.
- * Thread-safe.
+ * Handles the routes below {@code /g} and {@code /r}, with which a member of a consumer group receives and acknowledges one message. Thread-safe.
  */
 record Groups(CoapNode node) {
 
@@ -34,10 +33,14 @@ record Groups(CoapNode node) {
   private static final int USUAL_LEASE_SECONDS = 120;
   private static final int LONGEST_LEASE_SECONDS = 12 * 60 * 60;
 
-  /** Expired messages that one request passes over; then it says that there is none. */
+  /**
+   * The maximum number of expired messages that one request skips before it reports that there is no message.
+   */
   private static final int MOST_PASSED = 100;
 
-  /** The asking client, for as long as the server takes requests and the client has its rights. */
+  /**
+   * The polling client, which counts as connected while the server accepts requests and the client has the permission.
+   */
   private record Member(Peer peer, CoapNode node, String filter, String group)
       implements ClientConnection {
 
@@ -77,7 +80,8 @@ record Groups(CoapNode node) {
     long leaseMs = query.milliseconds(LEASE, USUAL_LEASE_SECONDS, 1, LONGEST_LEASE_SECONDS);
     String level = Paths.of(levels.subList(1, 2));
     String group = DevicePaths.name(levels.getFirst());
-    // Before a message is taken: one that the client may not have would use up an attempt.
+    // Checks the permission before the POP, because leasing a message that the client may not read
+    // would use up an attempt.
     String filter = level + "/" + DevicePaths.ALL;
     node.topics().rights().requireToShare(peer.caller(), filter, group);
     PopRequest request =
@@ -95,7 +99,7 @@ record Groups(CoapNode node) {
             false,
             "");
     if (waitMs > 0) {
-      // Else the client repeats its request while it waits.
+      // Acknowledges the request, so that the client does not retransmit it while waiting.
       exchange.sendAccept();
     }
     return CompletableFuture.supplyAsync(() -> next(peer, request), node.blocking());
@@ -122,7 +126,9 @@ record Groups(CoapNode node) {
     return new Response(CoAP.ResponseCode.CHANGED);
   }
 
-  /** What the client does not get comes to the group again when its lease is over. */
+  /**
+   * Builds the response for a leased message. A message that does not reach the client is redelivered to the group when its lease expires.
+   */
   private Response hand(Peer peer, Publication message, Receipt receipt) {
     node.topics().rights().requireToSubscribe(peer.caller(), message.path());
     Response response = Answers.of(CoAP.ResponseCode.CREATED, message);
@@ -145,10 +151,10 @@ record Groups(CoapNode node) {
               case STALE ->
                   Answers.text(
                       CoAP.ResponseCode.CONFLICT,
-                      "The lease is over: the group gets the message again.");
+                      "The lease has expired: the message will be redelivered to the group.");
               case UNKNOWN ->
                   Answers.text(
-                      CoAP.ResponseCode.NOT_FOUND, "The group was never given this message.");
+                      CoAP.ResponseCode.NOT_FOUND, "This message was never delivered to the group.");
             });
   }
 

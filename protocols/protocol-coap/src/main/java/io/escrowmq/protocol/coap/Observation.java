@@ -21,12 +21,13 @@ import org.eclipse.californium.core.network.Exchange;
 import org.eclipse.californium.core.observe.ObserveRelation;
 
 /**
- * One client's interest in one path: a session with one filter and QoS 0. A notification that is
- * not confirmed yet is replaced by a newer one, so the client ends up with the last. Thread-safe.
+ * One client's observation of one path, implemented as a session with one QoS 0 filter. An unconfirmed notification is replaced by a newer one, so the client eventually receives the latest message. Thread-safe.
  */
 final class Observation extends CoapResource implements Link {
 
-  /** Nothing else tells that the observer of a silent path is gone. */
+  /**
+   * The lifetime is limited because a lost observer of an idle path cannot be detected otherwise.
+   */
   private static final Duration LONGEST = Duration.ofDays(1);
 
   private static final int SEQUENCE_BITS = 0xFF_FFFF;
@@ -41,9 +42,8 @@ final class Observation extends CoapResource implements Link {
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
   /**
-   * Not begun.
-   *
-   * @param sequence the same for all: an observation that replaces another goes on counting
+   * Creates the observation without starting it.
+   * @param sequence shared by all observations, so that the sequence numbers continue when one observation replaces another
    */
   Observation(CoapNode node, Peer peer, String path, Exchange exchange, AtomicInteger sequence) {
     super("observation");
@@ -62,7 +62,9 @@ final class Observation extends CoapResource implements Link {
     return ended;
   }
 
-  /** The retained message is read when the filter is there, so no message is between them. */
+  /**
+   * Subscribes before reading the retained message, so that no message is missed in between.
+   */
   @Override
   public void handleRequest(Exchange first) {
     Wish wish = new Wish(new Filter(observed, 0, false, false, 0), Wish.Retained.NEVER);
@@ -100,7 +102,9 @@ final class Observation extends CoapResource implements Link {
     }
   }
 
-  /** Any answer but a success ends it for the client too. */
+  /**
+   * Sends a final error response, which also ends the observation for the client.
+   */
   private void finish(Response last) {
     if (ended.complete(true)) {
       ObserveRelation relation = exchange.getRelation();
@@ -115,7 +119,9 @@ final class Observation extends CoapResource implements Link {
     }
   }
 
-  /** Now and then. */
+  /**
+   * Ends the observation if it was cancelled or has reached its maximum lifetime. Called periodically.
+   */
   void look() {
     ObserveRelation relation = exchange.getRelation();
     if (relation != null && relation.isCanceled()) {

@@ -14,12 +14,16 @@ import org.eclipse.californium.core.coap.MediaTypeRegistry;
 import org.eclipse.californium.core.coap.Request;
 import org.eclipse.californium.core.coap.Response;
 
-/** The routes below {@code /t}: messages to a path, and its retained one. Thread-safe. */
+/**
+ * Handles the routes below {@code /t}, which publish to a path and access its retained message. Thread-safe.
+ */
 record Paths(CoapNode node) {
 
   private static final String KEY = "k";
 
-  /** The path in the levels after {@code /t}. */
+  /**
+   * Builds and validates the path from the segments after {@code /t}.
+   */
   static String of(List<String> levels) {
     if (levels.stream().anyMatch(level -> level.contains("/"))) {
       throw Answers.invalid(
@@ -43,7 +47,7 @@ record Paths(CoapNode node) {
       default ->
           CompletableFuture.completedFuture(
               Answers.text(
-                  CoAP.ResponseCode.METHOD_NOT_ALLOWED, "A path takes GET, POST, PUT and DELETE."));
+                  CoAP.ResponseCode.METHOD_NOT_ALLOWED, "A path supports GET, POST, PUT and DELETE."));
     };
   }
 
@@ -68,7 +72,9 @@ record Paths(CoapNode node) {
         .thenApply(_ -> new Response(done));
   }
 
-  /** A request that its client repeats until it is answered has QoS 1. */
+  /**
+   * Builds the message. A confirmable request, which the client retransmits until it is acknowledged, has QoS 1.
+   */
   private static Publication message(
       Request request, String path, byte[] payload, Query query, boolean retain) {
     int format = request.getOptions().getContentFormat();
@@ -89,7 +95,7 @@ record Paths(CoapNode node) {
             .orElseGet(() ->
                 Answers.text(
                     CoAP.ResponseCode.NOT_FOUND, "The path has no retained message. PUT one."));
-    // It may be replaced at any moment.
+    // Disables caching, because the retained message may be replaced at any time.
     response.getOptions().setMaxAge(0);
     return response;
   }

@@ -8,20 +8,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The query of a request. What means nothing is refused: a misspelt key must not become a message
- * that is stored twice.
- *
- * @param values by their names, without the properties
+ * The parsed query of a request. Unknown parameters are rejected, so that a misspelt idempotency key cannot cause a message to be stored twice.
+ * @param values the parameters by name, without the properties
  */
 record Query(Map<String, String> values, List<Extras.Property> properties) {
 
-  /** What the name of a message's property follows. */
+  /**
+   * The prefix of the parameters that set message properties.
+   */
   static final String PROPERTY = "p.";
 
   /**
-   * Reads the options of a request.
-   *
-   * @param known names; {@link #PROPERTY} among them allows properties
+   * Parses the query options of a request.
+   * @param known the allowed names; include {@link #PROPERTY} to allow properties
    */
   static Query of(List<String> options, List<String> known) {
     Map<String, String> values = new HashMap<>();
@@ -36,14 +35,16 @@ record Query(Map<String, String> values, List<Extras.Property> properties) {
         properties.add(new Extras.Property(pair[0].substring(PROPERTY.length()), pair[1]));
       } else if (!known.contains(pair[0]) || values.put(pair[0], pair[1]) != null) {
         throw Answers.invalid(
-            "the query has '" + pair[0] + "' twice, or it means nothing here",
+            "the query has '" + pair[0] + "' twice, or this request has no such parameter",
             "This request takes " + known + ".");
       }
     }
     return new Query(values, properties);
   }
 
-  /** A time in whole seconds, as milliseconds. */
+  /**
+   * Reads a parameter in whole seconds and returns it in milliseconds.
+   */
   long milliseconds(String name, int absent, int least, int most) {
     String text = values.getOrDefault(name, Integer.toString(absent));
     int seconds = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** By which a consumer says that it is done with a message: three levels of a path. */
+/**
+ * The receipt with which a consumer acknowledges a message, encoded as three path segments.
+ */
 record Receipt(String group, Delivery delivery) {
 
   private static final int RADIX = Character.MAX_RADIX;
@@ -44,6 +46,6 @@ record Receipt(String group, Delivery delivery) {
 
   private static BrokerException none() {
     return Answers.invalid(
-        "this is no receipt", "Use the Location-Path that came with the message.");
+        "the receipt is invalid", "Use the Location-Path that came with the message.");
   }
 }

@@ -9,8 +9,7 @@ import org.eclipse.californium.core.coap.Request;
 import org.eclipse.californium.core.network.interceptors.MessageInterceptorAdapter;
 
 /**
- * Bounds the bodies that come block by block: each takes its whole length from its first block on.
- * A first block beyond the bound is dropped, and its client repeats it. Thread-safe.
+ * Limits the number of inbound block-wise transfers, because each allocates its whole length at its first block. A first block beyond the limit is dropped, and the client retransmits it. Thread-safe.
  */
 final class Transfers extends MessageInterceptorAdapter {
 
@@ -20,7 +19,9 @@ final class Transfers extends MessageInterceptorAdapter {
   private final TimeSource time;
   private final Runnable dropped;
 
-  /** When each was heard of last, oldest first. */
+  /**
+   * The time of the last block of each transfer, oldest first.
+   */
   private final SequencedMap<Transfer, Long> open = new LinkedHashMap<>();
 
   private record Transfer(InetSocketAddress peer, String uri) {}

@@ -20,13 +20,15 @@ import org.eclipse.californium.scandium.util.ServerNames;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's users to DTLS: the identity is a user's name, and the key its secret. Thread-safe.
+ * Provides the server's users to DTLS as pre-shared keys: the identity is the user name, and the key is the user's secret. Thread-safe.
  */
 record UserKeys(Authority authority) implements AdvancedPskStore, ApplicationLevelInfoSupplier {
 
   private static final String USER = "escrowmq-user";
 
-  /** Who has shown its secret in the handshake of this request's session. */
+  /**
+   * Returns the user that was authenticated in the handshake of the request's DTLS session.
+   */
   static Optional<Principal> userOf(Request request) {
     return request.getSourceContext().getPeerIdentity() instanceof ExtensiblePrincipal<?> peer
         ? Optional.ofNullable(peer.getExtendedInfo().get(USER, Principal.class))
@@ -43,7 +45,7 @@ record UserKeys(Authority authority) implements AdvancedPskStore, ApplicationLev
       byte[] seed,
       boolean extended) {
     Optional<Principal> user = authority.principal(identity.getPublicInfoAsString());
-    // One that the handshake can wipe when it is over.
+    // Creates a copy that the handshake can destroy when it completes.
     SecretKey key = user.map(it -> SecretUtil.create(it.sharedKey())).orElse(null);
     return new PskSecretResult(connection, identity, key, user.orElse(null));
   }
@@ -58,13 +60,17 @@ record UserKeys(Authority authority) implements AdvancedPskStore, ApplicationLev
     return true;
   }
 
-  /** Only clients name themselves. */
+  /**
+   * Returns null, because only clients send an identity.
+   */
   @Override
   public @Nullable PskPublicInformation getIdentity(InetSocketAddress peer, ServerNames names) {
     return null;
   }
 
-  /** Every answer is there at once. */
+  /**
+   * Does nothing, because all results are returned synchronously.
+   */
   @Override
   public void setResultHandler(HandshakeResultHandler handler) {}
 }

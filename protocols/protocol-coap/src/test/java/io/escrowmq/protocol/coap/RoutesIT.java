@@ -156,7 +156,7 @@ final class RoutesIT {
     "POST, g/only, 4.00 the request names no group and topic",
     "POST, g/g/a?wait=61, 4.00 'wait' is 61",
     "POST, g/g/unknown, 4.04 topic unknown does not exist",
-    "DELETE, r/g/a/1.2.3, 4.00 this is no receipt",
+    "DELETE, r/g/a/1.2.3, 4.00 the receipt is invalid",
     "GET, elsewhere, 4.04 The routes are"
   })
   void aRefusalSaysWhy(CoAP.Code method, String path, String answer) throws Exception {

@@ -17,14 +17,18 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out who makes a call, from its headers. Thread-safe. */
+/**
+ * Identifies and authenticates the caller of a call from its headers. Thread-safe.
+ */
 final class Admission {
 
   private static final Metadata.Key<String> CLIENT_ID = text("x-mq-client-id");
   private static final Metadata.Key<String> LANGUAGE = text("x-mq-language");
   private static final Metadata.Key<String> VERSION = text("x-mq-client-version");
 
-  /** Longer ones are no ids. */
+  /**
+   * The maximum length of a client id.
+   */
   private static final int MOST_CHARACTERS = 255;
 
   private static final InetSocketAddress NOWHERE =
@@ -41,9 +45,8 @@ final class Admission {
   }
 
   /**
-   * Who calls.
-   *
-   * @throws CallException if that cannot be told
+   * Returns the caller.
+   * @throws CallException if the caller cannot be identified
    */
   GrpcCaller caller(ServerCall<?, ?> call, Metadata headers) {
     CallMemory memory = CallMemory.current();
@@ -52,7 +55,7 @@ final class Admission {
     if (clientId == null || clientId.isBlank() || clientId.length() > MOST_CHARACTERS) {
       throw new CallException(
           Code.CLIENT_ID_REQUIRED,
-          "the call does not say which client makes it: the header x-mq-client-id must have 1 to "
+          "the call does not identify its client: the header x-mq-client-id must have 1 to "
               + MOST_CHARACTERS
               + " characters");
     }

@@ -10,8 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How calls of one method begin and end. Whatever happens, the client gets an answer of the
- * method's kind with a status; gRPC's own status is left to the transport. Thread-safe.
+ * Starts and ends the calls of one method. The client always receives a response of the method's type with a status; gRPC's own status is reserved for transport errors. Thread-safe.
  */
 final class CallEnds<Q extends Message, A extends Message> {
 
@@ -27,31 +26,39 @@ final class CallEnds<Q extends Message, A extends Message> {
     this.kind = Refusals.kind(method);
   }
 
-  /** Who calls; empty if the call is over, because that cannot be told. */
+  /**
+   * Returns the caller; empty if the call was rejected because the caller cannot be identified.
+   */
   Optional<GrpcCaller> begin(ServerCall<Request<Q>, A> call, Metadata headers) {
     traffic.count(TrafficMetric.CALLS_TOTAL);
     try {
       return Optional.of(admission.caller(call, headers));
     } catch (CallException e) {
-      // Before anything of the request is read: a stranger costs no memory.
+      // Rejects before reading the request, so an unauthenticated client uses no memory.
       finish(call, CallMemory.current(), refusal(e));
       return Optional.empty();
     }
   }
 
-  /** Counts a refusal, and says it in the method's words. */
+  /**
+   * Counts a rejection, and converts it to the method's response type.
+   */
   A refusal(@Nullable Throwable reason) {
     traffic.count(TrafficMetric.CALLS_REFUSED_TOTAL);
     Throwable known = reason == null ? new IllegalStateException("no answer") : reason;
     return Refusals.answer(kind, Refusals.of(method.getFullMethodName(), known));
   }
 
-  /** An answer with nothing but a status. */
+  /**
+   * Returns a response that contains only a status.
+   */
   A answer(io.escrowmq.protocol.grpc.v2.Status status) {
     return Refusals.answer(kind, status);
   }
 
-  /** Ends the call with its only answer. */
+  /**
+   * Ends the call with its only response.
+   */
   void finish(ServerCall<?, A> call, CallMemory memory, A answer) {
     if (!call.isCancelled()) {
       memory.unsent(answer.getSerializedSize());

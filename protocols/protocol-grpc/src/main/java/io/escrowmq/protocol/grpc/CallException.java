@@ -2,7 +2,9 @@ package io.escrowmq.protocol.grpc;
 
 import io.escrowmq.protocol.grpc.v2.Code;
 
-/** A call that this protocol refuses by itself, with the code for it. */
+/**
+ * A call that the gRPC layer itself rejects, with the status code.
+ */
 final class CallException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -17,24 +17,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one call: for its request from the first byte until the call is over, as it arrives
- * and as it is unpacked and read; for its answer until the client has taken it. Flow control ends
- * where a message begins, so this is what bounds it, for all connections together. Thread-safe.
+ * Accounts for the memory of one call: for the request from its first byte until the call ends, as it is received, decompressed and parsed, and for the response until the client has read it. Flow control does not limit a message once it has begun, so this class enforces the limit, across all connections. Thread-safe.
  */
 final class CallMemory extends ServerStreamTracer {
 
   private static final Context.Key<CallMemory> CURRENT = Context.key("memory");
 
-  /** Beyond it nobody is given more: clients that do not read would fill the memory. */
+  /**
+   * Beyond this limit no more large responses are produced, because clients that do not read would exhaust the memory.
+   */
   static final long MOST_UNSENT_BYTES = PlatformDependent.estimateMaxDirectMemory() / 4;
 
-  /** What a call takes beside its answer for as long as that is not taken. */
+  /**
+   * The overhead of a call while its response is unread.
+   */
   private static final int UNSENT_CALL_BYTES = 4 * 1024;
 
-  /** So much may come before a client can have heard that its request is refused. */
+  /**
+   * The bytes that may still arrive before a client learns that its request was rejected.
+   */
   private static final long MOST_AFTER_REFUSAL_BYTES = 4 * 1024 * 1024;
 
-  /** What gRPC and HTTP/2 keep for a call for as long as it is open. */
+  /**
+   * The memory that gRPC and HTTP/2 use for each open call.
+   */
   private static final int CALL_BYTES = 8 * 1024;
 
   private final GrpcNode node;
@@ -50,12 +56,16 @@ final class CallMemory extends ServerStreamTracer {
   private long unsent;
   private boolean over;
 
-  /** The memory of a call that takes none yet. */
+  /**
+   * Creates the account of a call, with nothing reserved.
+   */
   CallMemory(GrpcNode node) {
     this.node = node;
   }
 
-  /** Gives every call its own. */
+  /**
+   * Returns a factory that creates an instance for each call.
+   */
   static ServerStreamTracer.Factory factory(GrpcNode node) {
     return new Factory() {
       @Override
@@ -65,7 +75,9 @@ final class CallMemory extends ServerStreamTracer {
     };
   }
 
-  /** That of the call which is served on this event loop now. */
+  /**
+   * Returns the instance of the call that the current event loop is serving.
+   */
   static CallMemory current() {
     return CURRENT.get();
   }
@@ -78,7 +90,8 @@ final class CallMemory extends ServerStreamTracer {
   @Override
   public synchronized void serverCallStarted(ServerCallInfo<?, ?> call) {
     if (call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress it) {
-      // Who is not known does not get as far as its request.
+      // The reservation counts as authenticated, because an unauthenticated call is rejected before
+      // its request is read.
       share = node.frames().share(it.getAddress(), () -> true);
       this.call = node.calls().share(it.getAddress(), () -> true);
       room = this.call.hold(CALL_BYTES);
@@ -87,9 +100,8 @@ final class CallMemory extends ServerStreamTracer {
   }
 
   /**
-   * Refuses a call for which there is no room, before anything of its request is read.
-   *
-   * @throws CallException if so
+   * Rejects a call for which there is no memory, before its request is read.
+   * @throws CallException if there is no memory
    */
   synchronized void requireRoom() {
     if (!room) {
@@ -99,7 +111,9 @@ final class CallMemory extends ServerStreamTracer {
     }
   }
 
-  /** Says what to do if the request becomes too long or finds no room on its way. */
+  /**
+   * Sets the handler for a request that becomes too large, or runs out of memory, while it arrives.
+   */
   synchronized void ifRefused(Consumer<CallException> refusal) {
     refuse = refusal;
   }
@@ -113,7 +127,7 @@ final class CallMemory extends ServerStreamTracer {
       afterRefusal += refused == null ? 0 : more;
       if (afterRefusal > MOST_AFTER_REFUSAL_BYTES) {
         throw Status.RESOURCE_EXHAUSTED
-            .withDescription("the request was refused and goes on")
+            .withDescription("the client keeps sending a request that was refused")
             .asRuntimeException();
       }
       if (arriving > mostBytes()) {
@@ -133,9 +147,8 @@ final class CallMemory extends ServerStreamTracer {
   }
 
   /**
-   * The rest of a refused request can arrive before its call is ended.
-   *
-   * @throws CallException the reason, if it was refused on its way
+   * The rest of a rejected request can arrive before its call has ended.
+   * @throws CallException the reason, if the request was rejected while it arrived
    */
   synchronized void requireNotRefused() {
     if (refused != null) {
@@ -148,15 +161,16 @@ final class CallMemory extends ServerStreamTracer {
     arriving = 0;
   }
 
-  /** Longest request, on its way and unpacked. */
+  /**
+   * Returns the maximum size of a request, both compressed and decompressed.
+   */
   int mostBytes() {
     return node.settings().limits().frameBytes();
   }
 
   /**
-   * Takes memory for what is made of the request.
-   *
-   * @throws CallException if there is no room
+   * Reserves memory for the data derived from the request.
+   * @throws CallException if there is no memory
    */
   synchronized void take(long bytes) {
     if (!hold(bytes)) {
@@ -173,7 +187,9 @@ final class CallMemory extends ServerStreamTracer {
     return true;
   }
 
-  /** The request is dealt with, and so much of it is kept. */
+  /**
+   * Shrinks the reservation to the bytes that are retained after the request is handled.
+   */
   synchronized void keep(long bytes) {
     held = bytes;
     if (share != null) {
@@ -182,14 +198,13 @@ final class CallMemory extends ServerStreamTracer {
   }
 
   /**
-   * Refuses what asks for long answers, while clients do not take those that they have.
-   *
-   * @throws CallException if so
+   * Rejects a request for a large response while clients are not reading their pending responses.
+   * @throws CallException if too many response bytes are unread
    */
   void requireRoomToAnswer() {
     if (!hasRoomToAnswer(0)) {
       throw new CallException(
-          Code.TOO_MANY_REQUESTS, "too much is on its way to clients; try again");
+          Code.TOO_MANY_REQUESTS, "too much data is waiting to be read by clients; try again");
     }
   }
 
@@ -197,7 +212,9 @@ final class CallMemory extends ServerStreamTracer {
     return node.traffic().value(TrafficMetric.ANSWERS_UNSENT_BYTES) + bytes <= MOST_UNSENT_BYTES;
   }
 
-  /** The client has yet to take so much; 0 once it took everything. */
+  /**
+   * Sets the number of bytes that the client has not read yet; 0 once it has read everything.
+   */
   synchronized void unsent(long bytes) {
     if (!over) {
       changeUnsent(bytes == 0 ? 0 : bytes + UNSENT_CALL_BYTES);
@@ -210,7 +227,9 @@ final class CallMemory extends ServerStreamTracer {
     unsent = now;
   }
 
-  /** The client has taken the answer, or gave the call up. */
+  /**
+   * Releases all memory once the client has read the response or cancelled the call.
+   */
   @Override
   public synchronized void streamClosed(Status status) {
     over = true;
@@ -223,7 +242,9 @@ final class CallMemory extends ServerStreamTracer {
     }
   }
 
-  /** Unpacks one request after the other, which are rare: the server has more to do. */
+  /**
+   * Decompresses one request at a time. Compressed requests are rare, and must not starve other work.
+   */
   <T> T unpacking(Unpacking<T> work) throws IOException {
     node.unpacking().acquireUninterruptibly();
     try {
@@ -233,28 +254,33 @@ final class CallMemory extends ServerStreamTracer {
     }
   }
 
-  /** Work that takes the processor for a while. */
+  /**
+   * A CPU-intensive task.
+   */
   @FunctionalInterface
   interface Unpacking<T> {
     T run() throws IOException;
   }
 
-  /** The refusal of a request that has more than so much. */
+  /**
+   * Returns the error for a request that exceeds the given limit.
+   */
   static CallException tooLong(String most) {
     return new CallException(
         Code.PAYLOAD_TOO_LARGE, "the request has more than " + most + ". Send less at once");
   }
 
-  /** How long a request may be, in words. */
+  /**
+   * Describes the size limit of a request.
+   */
   static String bytes(int most) {
-    return most + " bytes, as it came or unpacked (" + GrpcSettings.PREFIX + ".max-frame-size)";
+    return most + " bytes, compressed or decompressed (" + GrpcSettings.PREFIX + ".max-frame-size)";
   }
 
   private static CallException noRoom() {
     return new CallException(
         Code.TOO_MANY_REQUESTS,
-        "the request finds no memory: too much of other requests is on its way. Try again; if it"
-            + " lasts, raise "
+        "there is no memory for the request: too many other requests are in flight. Try" + " again; if this persists, raise "
             + GrpcSettings.PREFIX
             + ".max-unfinished-size and the server's memory");
   }

@@ -22,13 +22,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with its stream for settings and questions. The broker knows it as {@link
- * ClientConnection} for as long as the stream is open, and after that while its heartbeats come:
- * not every client opens another stream soon. Thread-safe.
+ * A client with its telemetry stream for settings and check-backs. The broker sees it as a {@link ClientConnection} while the stream is open, and afterwards as long as heartbeats arrive, because not every client reopens its stream promptly. Thread-safe.
  */
 final class Client implements ClientConnection {
 
-  /** As the remoting protocol allows for the heartbeats of a connection. */
+  /**
+   * The same limit as for the heartbeats of a remoting connection.
+   */
   private static final long MOST_CHARACTERS = 1 << 20;
 
   private final GrpcCaller caller;
@@ -68,20 +68,26 @@ final class Client implements ClientConnection {
     return caller.description();
   }
 
-  /** It may be without a stream, and is asked nothing then. */
+  /**
+   * A client can be open without a stream; it then receives no check-backs.
+   */
   @Override
   public boolean isOpen() {
     return !gone;
   }
 
-  /** Nobody will hear of it any more; false if that was so before. */
+  /**
+   * Marks the client as gone. Returns false if it already was.
+   */
   synchronized boolean leave() {
     boolean was = gone;
     gone = true;
     return !was;
   }
 
-  /** How long it waits for an answer that is there at once, as it said. */
+  /**
+   * Returns the client's declared timeout for requests that do not long-poll.
+   */
   long requestTimeoutMs() {
     return requestTimeoutMs;
   }
@@ -94,12 +100,16 @@ final class Client implements ClientConnection {
     return open;
   }
 
-  /** When it was last heard of, for a client that has lost its stream. */
+  /**
+   * Returns when the client was last seen, for a client that has lost its stream.
+   */
   long lastWordNanos() {
     return lastWordNanos;
   }
 
-  /** The client gives a sign of life. */
+  /**
+   * Records activity of the client.
+   */
   void heardOf(long nowNanos) {
     lastWordNanos = nowNanos;
   }
@@ -110,12 +120,10 @@ final class Client implements ClientConnection {
   }
 
   /**
-   * What the client says about itself, in place of what it said before. Topics that it sends to add
-   * up: they are in its settings later, if at all, and it may be asked about any of them.
-   *
-   * @param most topics of all kinds together
-   * @return groups that it consumed in before and does not any more
-   * @throws CallException if there is too much of it; then nothing changed
+   * Replaces the client's subscriptions. Its producer topics accumulate, because they appear in its settings late or never, and a check-back may concern any of them.
+   * @param most the maximum number of topics of all kinds together
+   * @return the consumer groups that the client has left
+   * @throws CallException if a limit is exceeded; nothing is changed then
    */
   synchronized Set<String> describe(
       Set<String> topics, List<Heartbeat.Consumer> consumers, int most) {
@@ -135,9 +143,8 @@ final class Client implements ClientConnection {
   }
 
   /**
-   * The client sends to this topic; false if that was known.
-   *
-   * @throws CallException if there are too many
+   * Records that the client sends to this topic. Returns false if that was already known.
+   * @throws CallException if there are too many topics
    */
   synchronized boolean produces(String topic, int most) {
     if (producesFor.contains(topic)) {
@@ -169,15 +176,16 @@ final class Client implements ClientConnection {
             .sum();
   }
 
-  /** What is in memory of what the client said about itself. */
+  /**
+   * Returns the memory retained for the client's settings.
+   */
   synchronized long describedBytes() {
     int repeated = toRepeat == null ? 0 : toRepeat.getSerializedSize();
     return characters(producesFor, consumes) + repeated;
   }
 
   /**
-   * All that is known, for the broker; empty if the client did not describe itself yet. Without a
-   * stream it cannot be asked about transactions.
+   * Returns the client's state as a heartbeat for the broker; empty if the client has not sent its settings. A client without a stream lists no producer groups, because it cannot receive check-backs.
    */
   synchronized Optional<Heartbeat> heartbeat() {
     return described
@@ -185,7 +193,9 @@ final class Client implements ClientConnection {
         : Optional.empty();
   }
 
-  /** Clients of this protocol hear only of transactions: the server shares messages out itself. */
+  /**
+   * Sends only check-backs, because for this protocol the server balances the messages itself.
+   */
   @Override
   public boolean push(ServerPush push) {
     return switch (push) {
@@ -204,26 +214,33 @@ final class Client implements ClientConnection {
         .build();
   }
 
-  /** Sends its settings to a client that may not be ready for them, and again when it is. */
+  /**
+   * Sends the settings to a client that may not be ready for them, and repeats them once it is.
+   */
   synchronized void tellTwice(TelemetryCommand settings) {
     boolean _ = tell(settings);
     toRepeat = settings;
   }
 
-  /** The client has begun: it is ready for what it may have overlooked. */
+  /**
+   * Repeats the settings that the client may have missed before it had started.
+   */
   synchronized void begun() {
     if (toRepeat != null && tell(toRepeat)) {
       toRepeat = null;
     }
   }
 
-  /** Sends a command, unless the client has not read the last ones. */
+  /**
+   * Sends a command, unless the client has not read the previous ones.
+   */
   synchronized boolean tell(TelemetryCommand command) {
     if (!open || !stream.isReady()) {
       return false;
     }
     traffic.count(TrafficMetric.PUSHES_TOTAL);
-    // What goes out at once is no matter; of more the stream says when it was taken.
+    // Bytes that are sent immediately are not counted; for the rest, the stream signals when they
+    // have been read.
     caller.memory().unsent(command.getSerializedSize());
     stream.sendMessage(command);
     if (stream.isReady()) {
@@ -232,7 +249,9 @@ final class Client implements ClientConnection {
     return true;
   }
 
-  /** Ends the stream; false if it had ended. */
+  /**
+   * Ends the stream. Returns false if it had already ended.
+   */
   synchronized boolean end(Status status) {
     boolean was = open;
     open = false;

@@ -17,17 +17,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The clients that keep a stream, or lost it and are still heard of, by their own ids. Thread-safe.
+ * Tracks, by client id, the clients that have a telemetry stream, or have lost it and still send heartbeats. Thread-safe.
  */
 final class Clients {
 
-  /** Clients look for another server then. */
+  /**
+   * On this status, clients fail over to another server.
+   */
   private static final Status STOPPING = Status.UNAVAILABLE.withDescription("shutting down");
 
-  /** So long a client without a stream may be silent; the slowest send a heartbeat every 30 s. */
+  /**
+   * The timeout for a client without a stream; the slowest clients send a heartbeat every 30 s.
+   */
   static final Duration SILENCE = Duration.ofSeconds(40);
 
-  /** More than these are no clients but an attempt to fill the memory. */
+  /**
+   * More clients without a stream are treated as an attempt to exhaust memory.
+   */
   private static final int MOST_WITHOUT_STREAM = 10_000;
 
   private final GrpcNode node;
@@ -35,7 +41,9 @@ final class Clients {
   private final Map<Key, Client> open = new ConcurrentHashMap<>();
   private volatile boolean stopping;
 
-  /** Nobody speaks for another user's client. */
+  /**
+   * The key includes the user, so that no user can act for another user's client.
+   */
   record Key(String clientId, String user) {
     static Key of(GrpcCaller caller) {
       return new Key(caller.clientId(), caller.userName());
@@ -58,12 +66,14 @@ final class Clients {
     return Optional.ofNullable(open.get(key));
   }
 
-  /** A client opened its stream, in place of one that it may have had. Blocks. */
+  /**
+   * Registers a client that has opened a stream, replacing its previous one. Blocks.
+   */
   void opened(Client client) {
     node.traffic().add(TrafficMetric.CLIENTS, 1);
     Client before = open.put(Key.of(client.origin()), client);
     if (!client.isOpen()) {
-      // It was over before this began.
+      // The client had already been closed.
       open.remove(Key.of(client.origin()), client);
     }
     if (before != null) {
@@ -74,7 +84,9 @@ final class Clients {
     }
   }
 
-  /** A client is gone, or its stream is ended here. Blocks. */
+  /**
+   * Removes a client and ends its stream. Blocks.
+   */
   void closed(Client client, Status status) {
     boolean leaves = client.leave();
     if (client.end(status)) {
@@ -89,8 +101,7 @@ final class Clients {
   }
 
   /**
-   * A client's stream is over. It leaves its groups until its next heartbeat, and has what it has
-   * for as long as these come. Blocks.
+   * Handles the end of a client's stream. The client leaves its groups until its next heartbeat, and keeps its leases as long as heartbeats arrive. Blocks.
    */
   void lost(Client client, Status status) {
     client.heardOf(node.context().time().nanos());
@@ -114,7 +125,9 @@ final class Clients {
     }
   }
 
-  /** Forgets clients without a stream that are silent. Blocks. */
+  /**
+   * Removes the clients without a stream whose heartbeats have timed out. Blocks.
+   */
   void forgetSilent() {
     long now = node.context().time().nanos();
     open.values().stream()
@@ -123,7 +136,9 @@ final class Clients {
         .forEach(client -> closed(client, Status.CANCELLED));
   }
 
-  /** How long ago the client was heard of; empty if it is gone. */
+  /**
+   * Returns the time since the client was last seen; empty if the client is gone.
+   */
   OptionalLong silentNanos(Key key) {
     Client client = open.get(key);
     if (client == null) {
@@ -133,16 +148,20 @@ final class Clients {
         client.hasStream() ? 0 : node.context().time().nanos() - client.lastWordNanos());
   }
 
-  /** Ends every stream, and those that are opened from now on. Blocks. */
+  /**
+   * Ends every stream, including those that are opened later. Blocks.
+   */
   void closeAll() {
     stopping = true;
     open.values().forEach(client -> closed(client, STOPPING));
   }
 
-  /** Tells the broker what the client says about itself. Blocks. */
+  /**
+   * Registers the client's groups and subscriptions with the broker. Blocks.
+   */
   void register(Client client) {
     if (client.origin().services().isNameServer()) {
-      // Some clients keep a stream here too, beside those to the brokers.
+      // Some clients also keep a stream to the name server, in addition to those to the brokers.
       return;
     }
     client
@@ -152,7 +171,9 @@ final class Clients {
         });
   }
 
-  /** The client's next message to the topic is one that it may be asked about. */
+  /**
+   * Registers the client as a producer of the topic, so that it can receive the check-back for its next message.
+   */
   CompletionStage<Void> producing(GrpcCaller caller, String topic) {
     int most = node.settings().limits().subscriptions();
     Optional<Client> client = find(caller).filter(it -> it.produces(topic, most));
@@ -161,7 +182,9 @@ final class Clients {
         : CompletableFuture.runAsync(() -> register(client.get()), node.blocking());
   }
 
-  /** Blocks. */
+  /**
+   * Handles a heartbeat. Blocks.
+   */
   HeartbeatResponse heartbeat(HeartbeatRequest call, GrpcCaller from) {
     Client client =
         find(from)
@@ -171,14 +194,16 @@ final class Clients {
                     Code.UNRECOGNIZED_CLIENT_TYPE,
                     "client "
                         + from.clientId()
-                        + " has not said what it is: its settings come first, by Telemetry"));
+                        + " has not sent its settings: it must send them first, through" + " Telemetry"));
     client.heardOf(node.context().time().nanos());
     register(client);
     client.begun();
     return HeartbeatResponse.newBuilder().setStatus(Refusals.OK).build();
   }
 
-  /** A client says that it leaves. Blocks. */
+  /**
+   * Handles a client's termination notice. Blocks.
+   */
   void left(GrpcCaller from) {
     find(from).ifPresent(client -> closed(client, Status.OK));
   }

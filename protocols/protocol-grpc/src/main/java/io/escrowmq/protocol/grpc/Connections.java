@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The open connections, and how much of its answers each has not taken yet. Thread-safe. */
+/**
+ * Tracks the open connections and the unread response bytes of each. Thread-safe.
+ */
 final class Connections implements Iterable<Channel> {
 
   private static final AttributeKey<AtomicLong> UNSENT =
@@ -23,10 +25,12 @@ final class Connections implements Iterable<Channel> {
     var _ = connection.closeFuture().addListener(_ -> open.remove(address, connection));
   }
 
-  /** Counts the bytes that this peer has not taken. */
+  /**
+   * Returns the counter of the bytes that this peer has not read.
+   */
   AtomicLong unsentBytes(SocketAddress peer) {
     Channel connection = open.get(peer);
-    // It may be closed by now: then there is nobody to count for.
+    // The connection may already be closed; the count is then discarded.
     return connection == null ? new AtomicLong() : connection.attr(UNSENT).get();
   }
 

@@ -25,19 +25,21 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Stored messages in this protocol's form. */
+/**
+ * Converts stored messages to the gRPC protocol's form.
+ */
 final class DeliveredMessage {
 
-  /** Clients send at most this, unless somebody told them to send more. */
+  /**
+   * The maximum body size that clients send by default.
+   */
   private static final int USUAL_PLAIN_BYTES = SettingsAnswer.MAX_BODY_BYTES;
 
   private DeliveredMessage() {}
 
   /**
-   * A message on its way to a client. It may refer to the stored message's bytes, so it must be
-   * encoded while they are valid.
-   *
-   * @param memory of the call by which it goes
+   * Converts a message for a client. The result may refer to the stored message's bytes, so it must be encoded while they are valid.
+   * @param memory the memory of the call that carries the message
    */
   static Message.Builder of(io.escrowmq.spi.storage.Message message, CallMemory memory) {
     Map<String, String> properties = MessageProperties.parse(message.propertiesText());
@@ -53,7 +55,9 @@ final class DeliveredMessage {
     return told;
   }
 
-  /** The same for a consumer that has it for a time. */
+  /**
+   * Converts a message that is leased to a consumer.
+   */
   static Message of(
       io.escrowmq.spi.storage.Message message,
       Delivery delivery,
@@ -125,8 +129,7 @@ final class DeliveredMessage {
   }
 
   /**
-   * Clients take a body whose digest differs for a broken one. All compute MD5 alike, which Apache
-   * RocketMQ sends; CRC-32 is decimal for the one for Node.js and hexadecimal for others.
+   * Clients treat a body whose digest differs as corrupt. All clients compute MD5 the same way, and Apache RocketMQ sends MD5 too, whereas CRC-32 is decimal in the Node.js client and hexadecimal in others.
    */
   private static ByteString body(
       SystemProperties.Builder system, io.escrowmq.spi.storage.Message message, CallMemory memory) {
@@ -134,8 +137,8 @@ final class DeliveredMessage {
     Encoding encoding = Encoding.IDENTITY;
     if ((message.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0) {
       ByteBuffer plain = inflated(body, memory);
-      // What this server cannot read, such as Zstandard, or has no room for, clients tell by its
-      // first bytes and unpack themselves.
+      // If this server cannot decompress the body (Zstandard, for example) or lacks the memory,
+      // clients detect the format from its first bytes and decompress it themselves.
       encoding = plain == null ? Encoding.GZIP : Encoding.IDENTITY;
       body = plain == null ? body : plain;
     }
@@ -147,8 +150,7 @@ final class DeliveredMessage {
   }
 
   /**
-   * The plain bytes of what clients of the remoting protocol compressed with zlib, which not every
-   * client of this one can read. Null if it is something else, broken, or too much.
+   * Decompresses a body that a remoting client compressed with zlib, which not every gRPC client can read. Returns null if the body has another format, is corrupt, or is too large.
    */
   private static @Nullable ByteBuffer inflated(ByteBuffer body, CallMemory memory) {
     if (!Packing.isZlib(body)) {

@@ -9,19 +9,22 @@ import io.netty.channel.local.LocalAddress;
 import java.net.SocketAddress;
 
 /**
- * Where gRPC's own server believes to listen. Connections come from {@link GrpcListener}, which has
- * looked at them first; so the server need not exist before there is one.
+ * A stand-in server channel on which gRPC's server listens. {@link GrpcListener} accepts and inspects the connections and hands them over, so the gRPC server need not exist before the first connection.
  */
 final class Entrance extends AbstractServerChannel {
 
-  /** What it is bound to. */
+  /**
+   * The address to which this channel is bound.
+   */
   static final SocketAddress ADDRESS = new LocalAddress("grpc");
 
   private final ChannelConfig config = new DefaultChannelConfig(this);
   private volatile boolean open = true;
   private volatile boolean bound;
 
-  /** Lets a connection in that has no event loop yet, or closes it if nobody is in. */
+  /**
+   * Hands over a connection that has no event loop yet, or closes it if the server has stopped.
+   */
   void admit(Channel connection) {
     eventLoop()
         .execute(() -> {
@@ -69,7 +72,9 @@ final class Entrance extends AbstractServerChannel {
     open = false;
   }
 
-  /** Connections are not asked for. */
+  /**
+   * Does nothing, because connections are pushed to this channel.
+   */
   @Override
   protected void doBeginRead() {}
 }

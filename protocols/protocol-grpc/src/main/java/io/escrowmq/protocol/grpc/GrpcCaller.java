@@ -9,16 +9,15 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Who makes a call.
- *
- * @param clientId what the client calls itself
- * @param address the peer
- * @param description what it is written in, for operators
- * @param user whose signature was checked; empty where nobody is asked
- * @param services what this caller may do
- * @param routes where topics are, for this caller
- * @param headers of the call, for whom it is passed on to
- * @param memory what the call may take
+ * The client that makes a call.
+ * @param clientId the id that the client sent
+ * @param address the client's address
+ * @param description the client software, for operators
+ * @param user the user whose signature was verified; empty if authentication is disabled
+ * @param services the broker services, restricted to this caller's permissions
+ * @param routes the topic routes, restricted to this caller's permissions
+ * @param headers the headers of the call, for forwarding
+ * @param memory the memory account of the call
  */
 record GrpcCaller(
     String clientId,
@@ -30,12 +29,16 @@ record GrpcCaller(
     Metadata headers,
     CallMemory memory) {
 
-  /** Name of the user; empty text where nobody is asked. */
+  /**
+   * Returns the user name; empty if authentication is disabled.
+   */
   String userName() {
     return user.flatMap(Caller::user).map(Principal::name).orElse("");
   }
 
-  /** Who decides, for audit records: the user where one is asked for, and the client. */
+  /**
+   * Returns the identity for audit records: the user, if authenticated, and the client id.
+   */
   String decider() {
     String name = userName();
     return name.isEmpty() ? clientId : name + ", " + clientId;

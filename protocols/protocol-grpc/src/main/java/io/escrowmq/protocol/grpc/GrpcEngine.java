@@ -26,7 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** What serves connections: gRPC's own server, and the calls that it knows. Thread-safe. */
+/**
+ * Runs gRPC's server and registers the supported calls. Thread-safe.
+ */
 final class GrpcEngine {
 
   private static final Duration KEEP_ALIVE = Duration.ofMinutes(1);
@@ -34,7 +36,9 @@ final class GrpcEngine {
   private static final Duration MOST_FREQUENT_PINGS = Duration.ofSeconds(5);
   private static final int MOST_HEADER_BYTES = 16 * 1024;
 
-  /** A client resets a call when it gives up waiting; one that does nothing else is cut off. */
+  /**
+   * A client resets a call when it times out; a client that resets excessively is disconnected.
+   */
   private static final int MOST_RESETS = 1_000;
 
   private static final int RESETS_WINDOW_SECONDS = 30;
@@ -70,7 +74,8 @@ final class GrpcEngine {
             .bossEventLoopGroup(loops)
             .workerEventLoopGroup(loops)
             .directExecutor()
-            // The memory of a call refuses what is too long, with a word to the client.
+            // The call's memory account rejects oversized requests, with a proper error for the
+            // client.
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .maxInboundMetadataSize(MOST_HEADER_BYTES)
             .maxConcurrentCallsPerConnection(limits.calls())
@@ -87,7 +92,9 @@ final class GrpcEngine {
             .build();
   }
 
-  /** Makes everything ready for connections; blocks. */
+  /**
+   * Creates and starts the server; blocks.
+   */
   static GrpcEngine start(GrpcNode node, TcpListener listener) {
     GrpcEngine engine = new GrpcEngine(node, listener.threads().loops());
     try {
@@ -103,7 +110,9 @@ final class GrpcEngine {
     return engine;
   }
 
-  /** Serves a connection that was accepted and has no event loop yet. */
+  /**
+   * Serves an accepted connection that has no event loop yet.
+   */
   void admit(Channel connection) {
     entrance.admit(connection);
   }
@@ -113,11 +122,11 @@ final class GrpcEngine {
     ReceiptCalls receipts = new ReceiptCalls(held);
     ServerServiceDefinition.Builder service =
         ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
-    // These do not block.
+    // These calls do not block.
     quick(service, MessagingServiceGrpc.getSendMessageMethod(), sending::send);
     quick(service, MessagingServiceGrpc.getRecallMessageMethod(), sending::recall);
     quick(service, MessagingServiceGrpc.getEndTransactionMethod(), sending::end);
-    // These do.
+    // These calls block.
     beside(service, MessagingServiceGrpc.getQueryRouteMethod(), RouteCalls::route);
     beside(service, MessagingServiceGrpc.getQueryAssignmentMethod(), RouteCalls::assignment);
     beside(service, MessagingServiceGrpc.getHeartbeatMethod(), clients::heartbeat);
@@ -152,7 +161,9 @@ final class GrpcEngine {
     service.addMethod(Request.unread(method), new UnaryCalls<>(method, admission, node, answering));
   }
 
-  /** For calls that block before they have an answer under way. */
+  /**
+   * Registers a call that blocks before it returns its asynchronous response.
+   */
   private <Q extends Message, A extends Message> void slow(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, A> method,
@@ -165,7 +176,9 @@ final class GrpcEngine {
                 .thenCompose(answer -> answer));
   }
 
-  /** Answers a request, and blocks until it has the answer. */
+  /**
+   * Handles a request, and blocks until it has the response.
+   */
   @FunctionalInterface
   private interface Blocking<Q, A> {
     A answer(Q request, GrpcCaller from);
@@ -182,7 +195,9 @@ final class GrpcEngine {
             CompletableFuture.supplyAsync(() -> answering.answer(request, from), node.blocking()));
   }
 
-  /** For what this server does not have. */
+  /**
+   * Registers a call for a feature that this server does not implement.
+   */
   private <Q extends Message, A extends Message> void absent(
       ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method, String what) {
     CompletionStage<A> refusal =
@@ -191,7 +206,9 @@ final class GrpcEngine {
     quick(service, method, (_, _) -> refusal);
   }
 
-  /** Lets no new call in and waits for those inside; false if there are some left. */
+  /**
+   * Rejects new calls and waits for the running ones. Returns false if some are still running.
+   */
   boolean drain(Duration atMost) {
     Server _ = server.shutdown();
     Status nothing =
@@ -207,7 +224,9 @@ final class GrpcEngine {
     }
   }
 
-  /** Ends what is left. */
+  /**
+   * Drains, and then cancels the remaining calls.
+   */
   void close(Duration atMost) {
     boolean _ = drain(atMost);
     Server _ = server.shutdownNow();

@@ -23,17 +23,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listener of this protocol. What serves the connections is made when the first one comes: a
- * server that no such client ever reaches does without most of it. Thread-safe.
+ * The gRPC listener. The gRPC server is created lazily, at the first connection, so a broker without gRPC clients avoids most of its cost. Thread-safe.
  */
 final class GrpcListener implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(GrpcListener.class);
 
-  /** How long a connection may take to begin. */
+  /**
+   * The timeout for the first bytes of a connection.
+   */
   private static final int MOST_SILENCE_SECONDS = 30;
 
-  /** Name of the handler that sees to it. */
+  /**
+   * The name of the handler that enforces that timeout.
+   */
   static final String SILENCE = "silence";
 
   private final GrpcSettings settings;
@@ -88,7 +91,9 @@ final class GrpcListener implements ProtocolServer {
     listener.startAccepting("RocketMQ gRPC", "");
   }
 
-  /** Looks at connections before anything of gRPC does. */
+  /**
+   * Sets up accepted connections before gRPC sees them.
+   */
   private void admit(Channel connection) {
     node.connections().add(connection);
     connection
@@ -168,7 +173,7 @@ final class GrpcListener implements ProtocolServer {
     listener.stopAccepting();
     CompletableFuture<GrpcEngine> running = engine.get();
     if (running != null) {
-      // One that did not start has nothing to close.
+      // An engine that failed to start has nothing to close.
       running
           .thenAccept(it -> it.close(ListenerThreads.LAST_BYTES))
           .exceptionally(_ -> null)

@@ -9,12 +9,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * What all connections share.
- *
- * @param frames memory for requests
- * @param calls memory for calls, whatever is asked
- * @param unpacking by whom requests are unpacked: others get on meanwhile
- * @param blocking starts a virtual thread per task
+ * The state that all connections share.
+ * @param frames the memory for requests
+ * @param calls the memory for the fixed overhead of calls
+ * @param unpacking serializes decompression, so that other requests can proceed
+ * @param blocking starts a virtual thread for each task
  */
 record GrpcNode(
     GrpcSettings settings,

@@ -14,13 +14,19 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.util.List;
 import java.util.Map;
 
-/** Serves clients of RocketMQ's gRPC protocol, version 2. Thread-safe. */
+/**
+ * Provides RocketMQ's gRPC protocol, version 2. Thread-safe.
+ */
 public final class GrpcProtocolProvider implements LaterProvider {
 
-  /** Name of the protocol. */
+  /**
+   * The name of the protocol.
+   */
   static final String ID = GrpcOptions.ID;
 
-  /** The same for all listeners of the process. */
+  /**
+   * Shared by all listeners of the process.
+   */
   private final FrameMemory requests = new FrameMemory();
 
   private final FrameMemory calls = new FrameMemory();

@@ -17,31 +17,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages that push consumers are working on. Such a consumer does not say how long it takes: it
- * has its messages for a short time, and for another one as often as that is nearly over, while it
- * lives. Those of a consumer that is gone come back by themselves. Thread-safe.
+ * Renews the leases of the messages that push consumers are processing. Such a consumer does not declare a processing time: it gets a short lease, which is renewed shortly before it expires, as long as the consumer is alive. The messages of a consumer that is gone are redelivered when their leases expire. Thread-safe.
  */
 final class HeldMessages {
 
   private static final Logger LOG = LoggerFactory.getLogger(HeldMessages.class);
 
-  /** For how long a consumer has its messages each time. */
+  /**
+   * The duration of each lease.
+   */
   static final Duration LEASE = Duration.ofSeconds(30);
 
-  /** How often to look which are nearly over. */
+  /**
+   * How often the leases are checked.
+   */
   static final Duration PERIOD = Duration.ofSeconds(5);
 
-  /** Renewed when less than this is left: a look may fail and the next one is still in time. */
+  /**
+   * A lease is renewed when less than this remains, so that one check may fail and the next is still in time.
+   */
   private static final Duration NEARLY_OVER = Duration.ofSeconds(15);
 
-  /** A consumer that takes longer has most likely forgotten the message. */
+  /**
+   * A consumer that takes longer has most likely lost the message.
+   */
   private static final Duration LONGEST = Duration.ofHours(3);
 
   private final GrpcNode node;
   private final Clients clients;
   private final Map<Batch, Held> batches = new ConcurrentHashMap<>();
 
-  /** Messages of one queue that were handed over together. */
+  /**
+   * Messages of one queue that were delivered together.
+   */
   private record Batch(String group, QueueId queue, long popTimeMs, int generation) {
     static Batch of(String group, Delivery delivery) {
       return new Batch(group, delivery.queue(), delivery.popTimeMs(), delivery.generation());
@@ -52,7 +60,9 @@ final class HeldMessages {
     }
   }
 
-  /** Who has them, since when and until when; offsets guarded by itself. */
+  /**
+   * The consumer of a batch, and the start and end of its lease. The offsets are guarded by their own monitor.
+   */
   private record Held(
       GrpcCaller consumer, long sinceNanos, long untilNanos, SortedSet<Long> offsets) {}
 
@@ -61,7 +71,9 @@ final class HeldMessages {
     this.clients = clients;
   }
 
-  /** A consumer got these messages. */
+  /**
+   * Starts renewing the messages that a consumer has received.
+   */
   void handedOver(GrpcCaller consumer, String group, PopAnswer answer) {
     PopLease lease = answer.lease();
     long now = node.context().time().nanos();
@@ -77,7 +89,9 @@ final class HeldMessages {
     node.traffic().add(TrafficMetric.MESSAGES_HELD, answer.messages().size());
   }
 
-  /** The consumer is done with a message, or gave it back: it is not renewed any more. */
+  /**
+   * Stops renewing a message that the consumer has acknowledged or returned.
+   */
   void released(String group, Delivery delivery) {
     Batch batch = Batch.of(group, delivery);
     Held held = batches.get(batch);
@@ -96,7 +110,9 @@ final class HeldMessages {
     }
   }
 
-  /** Everything that a consumer has is there for others at once. Blocks. */
+  /**
+   * Makes all messages of a consumer available to others immediately. Blocks.
+   */
   void giveBack(Clients.Key consumer) {
     batches.forEach((batch, held) -> {
       if (Clients.Key.of(held.consumer()).equals(consumer)) {
@@ -107,8 +123,7 @@ final class HeldMessages {
   }
 
   /**
-   * Renews what is nearly over, for whoever lives: a client that lost its stream, from its last
-   * heartbeat on. What belongs to one that is gone comes back when its time is over. Blocks.
+   * Renews the expiring leases of live consumers; for a client that has lost its stream, the new lease counts from its last heartbeat. The leases of a consumer that is gone are left to expire. Blocks.
    */
   synchronized void renew() {
     clients.forgetSilent();
@@ -141,7 +156,9 @@ final class HeldMessages {
     }
   }
 
-  /** False if nothing changed: then the next look tries again, or the messages come back. */
+  /**
+   * Sets the lease of a batch. Returns false if nothing changed; the next check then retries, or the lease expires.
+   */
   private boolean hold(Batch batch, Held held, Duration time) {
     List<Delivery> deliveries = new ArrayList<>();
     synchronized (held.offsets()) {
@@ -158,7 +175,7 @@ final class HeldMessages {
           .join()
           .contains(Delivery.Outcome.DONE);
     } catch (RuntimeException e) {
-      LOG.debug("messages of {} could not be held for {}: {}", batch, time, e.toString());
+      LOG.debug("the lease of {} could not be set to {}: {}", batch, time, e.toString());
       return false;
     }
   }

@@ -7,8 +7,7 @@ import io.netty.channel.PendingWriteQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back what the server says first until the client has said something: only then is it known
- * whether the connection is encrypted.
+ * Buffers the server's first writes until the client has sent data, because only then is it known whether the connection uses TLS.
  */
 final class HeldWrites extends ChannelDuplexHandler {
 
@@ -35,7 +34,9 @@ final class HeldWrites extends ChannelDuplexHandler {
     }
   }
 
-  /** The client's first bytes, or the first that were encrypted. */
+  /**
+   * Releases the buffered writes at the client's first bytes, or at its first decrypted bytes with TLS.
+   */
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     PendingWriteQueue waiting = held;

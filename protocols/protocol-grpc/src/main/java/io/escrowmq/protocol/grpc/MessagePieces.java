@@ -5,7 +5,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 
-/** A first piece, one for each message, and a last one, whatever was found. */
+/**
+ * A streamed response: a first part, one part per message, and a last part, even if there are no messages.
+ */
 final class MessagePieces<A> implements StreamingCalls.Pieces<A> {
 
   private final A first;
@@ -18,10 +20,9 @@ final class MessagePieces<A> implements StreamingCalls.Pieces<A> {
   private boolean ended;
 
   /**
-   * The pieces of an answer.
-   *
-   * @param middle makes the piece of a message
-   * @param closing gives the messages back
+   * Creates the response.
+   * @param middle creates the part for a message
+   * @param closing releases the messages
    */
   MessagePieces(
       A first, List<Message> messages, Function<Message, A> middle, A last, Runnable closing) {

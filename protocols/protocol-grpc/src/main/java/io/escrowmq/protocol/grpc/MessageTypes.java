@@ -4,7 +4,9 @@ import io.escrowmq.protocol.grpc.v2.MessageType;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.List;
 
-/** Which kinds of messages topics take, by their attribute {@code message.type}. */
+/**
+ * Determines which message types a topic accepts, from its attribute {@code message.type}.
+ */
 final class MessageTypes {
 
   private static final String ATTRIBUTE = "message.type";
@@ -14,7 +16,9 @@ final class MessageTypes {
 
   private MessageTypes() {}
 
-  /** The broker takes normal messages wherever ordered or delayed ones go. */
+  /**
+   * The broker accepts normal messages on every topic for ordered or delayed messages.
+   */
   static List<MessageType> acceptedBy(TopicConfig topic) {
     return switch (topic.attributes().getOrDefault(ATTRIBUTE, "")) {
       case "NORMAL" -> List.of(MessageType.NORMAL);

@@ -5,12 +5,13 @@ import io.escrowmq.protocol.grpc.v2.Resource;
 import java.util.List;
 
 /**
- * Names of topics and groups. The broker knows those of a namespace as {@code namespace%name}, as
- * clients of the remoting protocol write them; a retry or dead-letter topic keeps its beginning.
+ * Converts the names of topics and groups. The broker stores a namespaced name as {@code namespace%name}, like remoting clients do; a retry or dead-letter topic keeps its prefix in front.
  */
 final class Names {
 
-  /** As the broker allows for the longest of them, those of retry and dead-letter topics. */
+  /**
+   * The broker's limit for the longest names, those of retry and dead-letter topics.
+   */
   private static final int MOST_CHARACTERS = 255;
 
   private static final char SEPARATOR = '%';
@@ -18,12 +19,16 @@ final class Names {
 
   private Names() {}
 
-  /** The broker's name of a topic. */
+  /**
+   * Returns the broker's name of a topic.
+   */
   static String topic(Resource topic) {
     return full(topic, Code.ILLEGAL_TOPIC, "topic");
   }
 
-  /** The broker's name of a group. */
+  /**
+   * Returns the broker's name of a group.
+   */
   static String group(Resource group) {
     return full(group, Code.ILLEGAL_CONSUMER_GROUP, "consumer group");
   }
@@ -45,7 +50,9 @@ final class Names {
     return beginning + namespace + SEPARATOR + name.substring(beginning.length());
   }
 
-  /** The broker's name in two parts. */
+  /**
+   * Splits the broker's name into namespace and name.
+   */
   static Resource resource(String full) {
     String beginning = beginning(full);
     int end = full.indexOf(SEPARATOR, beginning.length());

@@ -1,8 +1,7 @@
 package io.escrowmq.protocol.grpc;
 
 /**
- * Names of message properties that are not the application's (source: Apache RocketMQ 5.x, {@code
- * MessageConst}). What has a field of its own in this protocol is there and nowhere else.
+ * The names of system properties of messages (source: Apache RocketMQ 5.x, {@code MessageConst}). A property that has its own field in the gRPC protocol appears only in that field.
  */
 final class Properties {
 

@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Consumers that read queues and keep count of where they are. Blocks. */
+/**
+ * The calls of pull consumers, which read queues and manage their own offsets. Blocks.
+ */
 final class PullCalls {
 
   private static final long MOST_WAIT_MS = Duration.ofMinutes(1).toMillis();
@@ -29,7 +31,7 @@ final class PullCalls {
 
   private static QueueId queue(MessageQueue queue) {
     if (queue.getId() < 0) {
-      throw new CallException(Code.BAD_REQUEST, "the call names no queue but " + queue.getId());
+      throw new CallException(Code.BAD_REQUEST, "the call has an invalid queue id: " + queue.getId());
     }
     return new QueueId(Names.topic(queue.getTopic()), queue.getId());
   }
@@ -96,7 +98,7 @@ final class PullCalls {
           case END -> offsets.bounds(queue).max();
           case TIMESTAMP -> offsets.offsetAt(queue, Times.ms(call.getTimestamp()), false);
           case UNRECOGNIZED ->
-              throw new CallException(Code.BAD_REQUEST, "the call does not say which offset");
+              throw new CallException(Code.BAD_REQUEST, "the call has no valid offset policy");
         };
     return QueryOffsetResponse.newBuilder().setStatus(Refusals.OK).setOffset(offset).build();
   }
@@ -120,7 +122,7 @@ final class PullCalls {
       case OFFSET_MOVED ->
           Refusals.status(
               Code.ILLEGAL_OFFSET,
-              "the offset is outside the queue, which has %s to %s; go on as the answer says"
+              ("the offset is outside the queue, which has %s to %s; continue at the next" + " offset in the response")
                   .formatted(found.bounds().min(), found.bounds().max()));
     };
   }

@@ -19,9 +19,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Recalls that reach a listener without a broker: the clients for Java and C# send them to where
- * they ask for routes. The brokers of the topic are asked one after the other, in the client's name
- * and with its signature: only the one that has the message takes it back. Blocks.
+ * Forwards recalls that reach a listener without a broker, because the Java and C# clients send them to their route endpoint. The brokers of the topic are tried in turn, with the client's identity and signature; only the broker that has the message recalls it. Blocks.
  */
 final class RecallRelay {
 
@@ -35,7 +33,7 @@ final class RecallRelay {
 
   RecallMessageResponse recall(RecallMessageRequest call, GrpcCaller from) {
     String topic = Names.topic(call.getTopic());
-    // As the client and from its address, which a broker elsewhere does not see.
+    // Checks the permission here, with the client's address, which a remote broker does not see.
     from.services().topics().requireToSend(topic);
     List<InetSocketAddress> brokers =
         from.routes().of(topic).stream()
@@ -50,7 +48,8 @@ final class RecallRelay {
       if (answer.getStatus().getCode() == Code.OK) {
         return answer;
       }
-      // Who does not answer may be the one that has it: that is what the client should hear.
+      // A broker that did not respond may be the one with the message, so its error takes
+      // precedence.
       if (refusal.getStatus().getCode() != Code.INTERNAL_SERVER_ERROR) {
         refusal = answer;
       }
@@ -86,7 +85,7 @@ final class RecallRelay {
       return builder.usePlaintext().build();
     }
     try {
-      // As clients do: a server may have a certificate that it made itself.
+      // Trusts any certificate, as clients do, because a server may have a self-signed one.
       return builder
           .sslContext(
               GrpcSslContexts.forClient()
@@ -99,7 +98,9 @@ final class RecallRelay {
     }
   }
 
-  /** What says who the client is. */
+  /**
+   * Returns the headers that identify the client.
+   */
   private static Metadata named(Metadata headers) {
     Metadata named = new Metadata();
     for (String name : headers.keys()) {

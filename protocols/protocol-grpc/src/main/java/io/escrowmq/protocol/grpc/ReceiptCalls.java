@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What consumers say about messages that they have. Blocks before it returns. */
+/**
+ * The calls with which consumers acknowledge, extend or dead-letter leased messages. The methods block before they return.
+ */
 final class ReceiptCalls {
 
   private final HeldMessages held;
@@ -37,7 +39,7 @@ final class ReceiptCalls {
     if (call.getEntriesCount() == 0) {
       throw new CallException(Code.BAD_REQUEST, "the call names no message");
     }
-    // A handle that nobody made must not keep the others from being acknowledged.
+    // An invalid handle must not prevent the others from being acknowledged.
     List<Optional<Delivery>> named = new ArrayList<>(call.getEntriesCount());
     call.getEntriesList().forEach(entry -> named.add(parse(topic, entry.getReceiptHandle())));
     List<Delivery> deliveries = named.stream().flatMap(Optional::stream).toList();
@@ -87,7 +89,7 @@ final class ReceiptCalls {
       case STALE ->
           Refusals.status(
               Code.INVALID_RECEIPT_HANDLE,
-              "message %s is no longer this consumer's: its time ended or was".formatted(messageId)
+              "message %s is no longer this consumer's: its lease expired or was".formatted(messageId)
                   + " changed, and it is delivered again");
       case UNKNOWN ->
           Refusals.status(

@@ -5,9 +5,7 @@ import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.storage.QueueId;
 
 /**
- * Names one delivery of a message, for clients that give it back as it is: {@code 1}, queue,
- * offset, time and number of the hand-over, hexadecimal, with dashes between them. The topic is in
- * the request.
+ * An opaque token that identifies one delivery of a message. The format is {@code 1}, the queue, the offset, and the time and generation of the lease in hexadecimal, separated by dashes. The topic is in the request.
  */
 final class ReceiptHandle {
 
@@ -29,9 +27,8 @@ final class ReceiptHandle {
   }
 
   /**
-   * The delivery that a client means.
-   *
-   * @throws CallException if this server never made such a handle
+   * Parses a handle.
+   * @throws CallException if this server cannot have issued the handle
    */
   static Delivery parse(String topic, String handle) {
     String[] parts = handle.split(SEPARATOR, PARTS + 1);
@@ -52,7 +49,7 @@ final class ReceiptHandle {
   private static CallException malformed(String handle) {
     return new CallException(
         Code.INVALID_RECEIPT_HANDLE,
-        "this is no receipt handle of this server: "
+        "this is not a receipt handle of this server: "
             + handle.substring(0, Math.min(handle.length(), 80))
             + "; send the handle as it came with the message");
   }

@@ -15,7 +15,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Consumers that ask for messages. While one waits, it holds no thread. */
+/**
+ * The calls with which consumers poll for messages. A waiting long poll holds no thread.
+ */
 final class ReceiveCalls {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReceiveCalls.class);
@@ -32,7 +34,7 @@ final class ReceiveCalls {
   void receive(ReceiveMessageRequest call, GrpcCaller from, Waiter<ReceiveMessageResponse> waiter) {
     PopRequest request = request(call, from, waiter);
     from.memory().requireRoomToAnswer();
-    // What waits keeps no request, which may be long.
+    // The callback must not retain the request, which may be large.
     boolean renewed = call.getAutoRenew();
     var _ =
         from.services()
@@ -53,8 +55,8 @@ final class ReceiveCalls {
     String group = Names.group(call.getGroup());
     String topic = Names.topic(call.getMessageQueue().getTopic());
     boolean ordered = RouteCalls.isOrdered(group, from);
-    // Only push consumers were told to ask for each queue. Others take turns with the queues of the
-    // route, and would wait at an empty one while there are messages in the next.
+    // Only push consumers are assigned individual queues. Other consumers rotate through the queues
+    // of the route, and would wait on an empty queue while the next one has messages.
     int queue = call.getMessageQueue().getId();
     boolean oneQueue = ordered && call.getAutoRenew() && queue >= 0;
     long pollMs =
@@ -81,7 +83,9 @@ final class ReceiveCalls {
     return invisibleMs(Times.ms(call.getInvisibleDuration()), 1);
   }
 
-  /** A time that a consumer may name. */
+  /**
+   * Validates an invisible duration that a consumer requested.
+   */
   static long invisibleMs(long wantedMs, long least) {
     if (wantedMs < least || wantedMs > MOST_INVISIBLE_MS) {
       throw new CallException(
@@ -107,7 +111,7 @@ final class ReceiveCalls {
         found.close();
         waiter.refuse(
             new CallException(
-                Code.TOO_MANY_REQUESTS, "there is nothing now, and too many consumers wait"));
+                Code.TOO_MANY_REQUESTS, "there is no message, and too many consumers are waiting"));
       }
       case FOUND -> {
         if (renewed) {
@@ -120,14 +124,17 @@ final class ReceiveCalls {
     }
   }
 
-  /** The consumer went away while it waited: its messages are for others. */
+  /**
+   * Makes the messages available to others, because the consumer disconnected while it was waiting.
+   */
   private void takeBack(PopRequest request, GrpcCaller from, PopAnswer found) {
     List<Delivery> deliveries =
         found.messages().stream().map(message -> Delivery.of(message, found.lease())).toList();
     found.close();
     deliveries.forEach(delivery -> held.released(request.consumerGroup(), delivery));
     if (request.ordered() && !request.attemptId().isEmpty()) {
-      // It asks again with the same id and gets the same: until then nobody may overtake.
+      // The consumer retries with the same attempt id and gets the same messages; until then no
+      // other consumer may overtake it.
       return;
     }
     var _ =
@@ -138,12 +145,14 @@ final class ReceiveCalls {
             .hold(request.consumerGroup(), deliveries, 0)
             .whenComplete((_, failure) -> {
               if (failure != null) {
-                LOG.debug("messages come back when their time is over: {}", failure.toString());
+                LOG.debug("the messages will be redelivered when their leases expire: {}", failure.toString());
               }
             });
   }
 
-  /** The last one says when the server handed them over. */
+  /**
+   * The last part carries the delivery timestamp.
+   */
   private static MessagePieces<ReceiveMessageResponse> pieces(PopAnswer found, CallMemory memory) {
     PopLease lease = found.lease();
     return new MessagePieces<>(

@@ -12,12 +12,16 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How calls end, in the protocol's own numbers. A client gets a sentence, never a stack trace. */
+/**
+ * Maps failures to the protocol's status codes. A client receives a message, never a stack trace.
+ */
 final class Refusals {
 
   private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
 
-  /** Every answer has one. */
+  /**
+   * The field that every response type has.
+   */
   private static final String STATUS = "status";
 
   static final Status OK = Status.newBuilder().setCode(Code.OK).setMessage("OK").build();
@@ -28,7 +32,9 @@ final class Refusals {
     return Status.newBuilder().setCode(code).setMessage(message).build();
   }
 
-  /** What became of a call, for the client. */
+  /**
+   * Returns the status for a failed call.
+   */
   static Status of(String call, Throwable failure) {
     return switch (cause(failure)) {
       case CallException refused -> status(refused.code(), "" + refused.getMessage());
@@ -51,14 +57,18 @@ final class Refusals {
     return cause;
   }
 
-  /** The kind of answer that a call has. */
+  /**
+   * Returns the prototype of a method's response type.
+   */
   static <A> A kind(MethodDescriptor<?, A> method) {
     return Objects.requireNonNull(
         ((PrototypeMarshaller<A>) method.getResponseMarshaller()).getMessagePrototype());
   }
 
-  /** An answer that has nothing but a status. */
-  @SuppressWarnings("unchecked") // a message builds its own kind
+  /**
+   * Returns a response that contains only a status.
+   */
+  @SuppressWarnings("unchecked") // a message's builder builds the same type
   static <A extends Message> A answer(A kind, Status status) {
     return (A)
         kind.newBuilderForType()

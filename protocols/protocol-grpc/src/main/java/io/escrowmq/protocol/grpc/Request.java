@@ -20,14 +20,12 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * A request as it came. It is unpacked and read when it is asked for, by whom may take that time,
- * and within the memory of its call.
+ * A request in its wire form. It is decompressed and parsed on demand, on a thread that can afford the time, and within the memory of its call.
  */
 final class Request<Q extends Message> {
 
   /**
-   * For gRPC, which would unpack a request before anybody can say how much there may be of it: what
-   * came packed stays so.
+   * Leaves compressed requests compressed, because gRPC would otherwise decompress them before their size can be checked.
    */
   static final DecompressorRegistry ENCODINGS =
       DecompressorRegistry.emptyInstance()
@@ -38,7 +36,9 @@ final class Request<Q extends Message> {
   private final byte[] bytes;
   private final boolean packed;
 
-  /** A request of this kind, as it came. */
+  /**
+   * Wraps the bytes of a request of the given type.
+   */
   Request(Q kind, byte[] bytes, boolean packed) {
     this.kind = kind;
     this.bytes = bytes;
@@ -57,7 +57,9 @@ final class Request<Q extends Message> {
     }
   }
 
-  /** The same method, for a handler that reads its requests itself. */
+  /**
+   * Returns the method descriptor for a handler that parses its requests itself.
+   */
   static <Q extends Message, A> MethodDescriptor<Request<Q>, A> unread(
       MethodDescriptor<Q, A> method) {
     Q kind =
@@ -77,7 +79,7 @@ final class Request<Q extends Message> {
       try {
         byte[] bytes = new byte[stream.available()];
         int _ = stream.readNBytes(bytes, 0, bytes.length);
-        // gRPC tells the length of what it takes for unpacked by nothing but the bytes themselves.
+        // gRPC exposes the length only for a message that it did not pass through a decompressor.
         return new Request<>(kind, bytes, !(stream instanceof KnownLength));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -85,15 +87,16 @@ final class Request<Q extends Message> {
     }
   }
 
-  /** Whether reading it takes too long for an event loop. */
+  /**
+   * Returns whether the request is compressed, so that parsing it is too slow for an event loop.
+   */
   boolean isPacked() {
     return packed;
   }
 
   /**
-   * What the client asks.
-   *
-   * @throws CallException if it is too long, finds no room, or is no request
+   * Parses the request.
+   * @throws CallException if the request is too large or malformed, or there is no memory
    */
   Q read(CallMemory memory) {
     memory.requireNotRefused();
@@ -111,9 +114,9 @@ final class Request<Q extends Message> {
     memory.take(size.objectBytes() + (packed ? size.bytes() : 0));
     byte[] plain = packed ? Packing.GZIP.unpack(ByteBuffer.wrap(bytes), size.bytes()) : bytes;
     CodedInputStream in = UnsafeByteOperations.unsafeWrap(plain).newCodedInput();
-    // Bodies stay where they are.
+    // Avoids copying message bodies.
     in.enableAliasing(true);
-    @SuppressWarnings("unchecked") // a message reads its own kind
+    @SuppressWarnings("unchecked") // a message's parser returns the same type
     Q request = (Q) kind.getParserForType().parseFrom(in);
     return request;
   }

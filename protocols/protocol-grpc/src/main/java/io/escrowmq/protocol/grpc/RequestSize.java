@@ -11,21 +11,25 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * How much memory a request will take, found out without taking it: two bytes can stand for an
- * object of a hundred.
- *
- * @param bytes of the plain request
- * @param values fields with something in them, also those of messages inside
+ * The memory that a request will need, estimated without parsing it, because two bytes can expand to an object of a hundred.
+ * @param bytes the size of the decompressed request
+ * @param values the number of fields present, including those of nested messages
  */
 record RequestSize(int bytes, int values) {
 
-  /** A batch of as many messages as there may be, each with 64 fields. */
+  /**
+   * Enough for the largest batch, with 64 fields per message.
+   */
   static final int MOST_VALUES = 4096 * 64;
 
-  /** What one takes beside its own bytes: measured are 40 to 150. */
+  /**
+   * The overhead per value; measurements range from 40 to 150 bytes.
+   */
   private static final int VALUE_BYTES = 128;
 
-  /** The request has more than it may have; says of what. */
+  /**
+   * Signals that a request exceeds a limit, which the message names.
+   */
   static final class ExceededException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -34,26 +38,26 @@ record RequestSize(int bytes, int values) {
     }
   }
 
-  /** Bytes beside the plain request's own. */
+  /**
+   * Returns the overhead in addition to the request's own bytes.
+   */
   long objectBytes() {
     return (long) values * VALUE_BYTES;
   }
 
   /**
-   * Looks through a request.
-   *
-   * @throws ExceededException if it has too many values
-   * @throws IOException if it is no request
+   * Scans a request.
+   * @throws ExceededException if the request has too many values
+   * @throws IOException if the request is malformed
    */
   static RequestSize of(byte[] plain, Descriptor type) throws IOException {
     return new RequestSize(plain.length, count(CodedInputStream.newInstance(plain), type, 0));
   }
 
   /**
-   * Looks through a request while it is unpacked, and stops where it gets too long.
-   *
-   * @throws ExceededException if it has more bytes, or too many values
-   * @throws IOException if it is no request
+   * Scans a request while it is decompressed, and stops at the size limit.
+   * @throws ExceededException if the request has too many bytes or values
+   * @throws IOException if the request is malformed
    */
   static RequestSize of(InputStream plain, Descriptor type, int mostBytes) throws IOException {
     Counted counted = new Counted(plain, mostBytes);
@@ -91,7 +95,9 @@ record RequestSize(int bytes, int values) {
     return values;
   }
 
-  /** Lets only so many bytes through. */
+  /**
+   * A stream that fails once more than a given number of bytes is read.
+   */
   private static final class Counted extends FilterInputStream {
     private static final int PIECE = 8 * 1024;
 

@@ -23,13 +23,19 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** Where topics are, and what a push consumer is to ask for. Blocks. */
+/**
+ * The calls that return topic routes and the assignments of push consumers. Blocks.
+ */
 final class RouteCalls {
 
-  /** The topic that new ones are made after; its route is given for a topic that sends create. */
+  /**
+   * The template topic, whose route is returned for a topic that sends create automatically.
+   */
   private static final String TEMPLATE = "TBW102";
 
-  /** Stands for whichever queue of a broker has something. */
+  /**
+   * Stands for any queue of a broker that has messages.
+   */
   private static final int ANY_QUEUE = -1;
 
   private RouteCalls() {}
@@ -49,8 +55,7 @@ final class RouteCalls {
   }
 
   /**
-   * A group that consumes in order asks for each queue: so what holds one up holds up no other. Any
-   * other group asks each broker for whatever there is.
+   * An ordered group is assigned each queue separately, so that a blocked queue does not delay the others. Any other group gets one assignment per broker, for any queue.
    */
   static QueryAssignmentResponse assignment(QueryAssignmentRequest request, GrpcCaller from) {
     from.memory().requireRoomToAnswer();
@@ -76,7 +81,9 @@ final class RouteCalls {
     return answer.build();
   }
 
-  /** Whether the group consumes in order, as an operator decided. */
+  /**
+   * Returns whether the group is configured to consume in order.
+   */
   static boolean isOrdered(String group, GrpcCaller from) {
     return from.services()
         .operations()
@@ -86,19 +93,22 @@ final class RouteCalls {
         .orElse(false);
   }
 
-  /** A broker that has the topic and speaks this protocol. */
+  /**
+   * A broker that has the topic and serves gRPC.
+   */
   private record Served(String name, Endpoints endpoints, TopicConfig topic) {}
 
   private static List<Served> brokers(Resource topic, Endpoints asked, GrpcCaller from) {
     String name = Names.topic(topic);
     List<Route> routes = from.routes().of(name);
     if (routes.isEmpty()) {
-      // Where sends create topics, there is a route for the topic that new ones are made after.
+      // If sends create topics automatically, the template topic has a route.
       routes = from.routes().of(TEMPLATE);
     }
     List<Served> found =
         routes.size() == 1 && asked.getAddressesCount() > 0 && isHere(routes.getFirst(), from)
-            // The client reached the only broker there: its own word goes through any network.
+            // The client has reached the only broker at these endpoints, so they work across any
+            // network.
             ? List.of(served(routes.getFirst(), asked))
             : routes.stream()
                 .flatMap(route -> endpoints(route.broker()).map(at -> served(route, at)).stream())
@@ -113,7 +123,9 @@ final class RouteCalls {
     return found;
   }
 
-  /** Whether the broker is behind this listener, which may only know where topics are. */
+  /**
+   * Returns whether the broker is behind this listener, which may be only a name server.
+   */
   private static boolean isHere(Route route, GrpcCaller from) {
     return route
         .broker()

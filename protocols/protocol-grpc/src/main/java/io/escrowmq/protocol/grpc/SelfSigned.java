@@ -20,8 +20,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * A certificate that nobody vouches for, and its key: it encrypts and proves nothing. Java has no
- * way to make one but its tools, so its few fields are written here (RFC 5280, in DER).
+ * A self-signed certificate and its key, which provide encryption but no authentication. Java has no API to create a certificate, so its few fields are encoded here (RFC 5280, in DER).
  */
 record SelfSigned(X509Certificate certificate, PrivateKey key) {
 
@@ -52,7 +51,9 @@ record SelfSigned(X509Certificate certificate, PrivateKey key) {
   /** 2.5.4.3, the common name. */
   private static final byte[] COMMON_NAME = {0x55, 0x04, 0x03};
 
-  /** A new pair for a server of this name. */
+  /**
+   * Creates a key pair and a certificate for the given server name.
+   */
   static SelfSigned create(String name, long nowMs) throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -93,7 +94,9 @@ record SelfSigned(X509Certificate certificate, PrivateKey key) {
         : der(LONG_TIME, LATER.format(instant).getBytes(UTF_8));
   }
 
-  /** A value of a type, made of these parts. */
+  /**
+   * Encodes a DER value of the given type from its parts.
+   */
   private static byte[] der(int type, byte[]... parts) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     for (byte[] part : parts) {

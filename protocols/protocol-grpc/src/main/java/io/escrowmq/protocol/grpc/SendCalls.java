@@ -31,7 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Calls that bring messages in or decide about them. Never blocks. */
+/**
+ * The calls that send and recall messages and end transactions. Never blocks.
+ */
 final class SendCalls {
 
   private final Clients clients;
@@ -48,7 +50,7 @@ final class SendCalls {
     boolean compressed =
         call.getMessagesList().stream()
             .anyMatch(it -> it.getSystemProperties().getBodyEncoding() == Encoding.GZIP);
-    // Unpacking takes too long for an event loop.
+    // Decompression is too slow for an event loop.
     return compressed
         ? CompletableFuture.supplyAsync(() -> store(call, from), blocking).thenCompose(it -> it)
         : store(call, from);
@@ -79,7 +81,7 @@ final class SendCalls {
               .sendBatch(BatchSendRequest.of(requests))
               .thenApply(it -> told(it, requests));
     } else if (type == MessageType.TRANSACTION) {
-      // First: the server may have to ask this client what became of it.
+      // Registers the producer first, because the server may have to send it a check-back.
       sent =
           clients
               .producing(from, topic)
@@ -98,7 +100,9 @@ final class SendCalls {
     return IdempotencyKey.sendOnce(sending, request).orElseGet(() -> sending.send(request));
   }
 
-  /** Says what is wrong in the client's words where the broker has one word for several things. */
+  /**
+   * Chooses the protocol's specific error code where the broker uses one code for several errors.
+   */
   private static RuntimeException refusal(
       Throwable failure, MessageType type, String topic, GrpcCaller from) {
     Throwable cause = Refusals.cause(failure);
@@ -195,7 +199,7 @@ final class SendCalls {
       case Ended.NotFound _ ->
           Refusals.status(
               Code.INVALID_TRANSACTION_ID,
-              "there is nothing known of "
+              "the server has no record of "
                   + transaction
                   + ", or it was decided longer ago than decisions are kept; nothing was changed");
       case Ended.WrongGroup _ ->

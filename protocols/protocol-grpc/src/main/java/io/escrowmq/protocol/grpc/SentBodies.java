@@ -8,9 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The plain bodies of one call's messages. Clients of the remoting protocol cannot read what gzip
- * made, so bodies are stored plain. All together are as long as one may be, which is the broker's
- * bound for a batch. One thread at a time.
+ * Decompresses the message bodies of one call. Bodies are stored uncompressed, because remoting clients cannot read gzip. Their total size is limited to the maximum of one body, which is the broker's limit for a batch. For one thread at a time.
  */
 final class SentBodies {
 
@@ -25,9 +23,8 @@ final class SentBodies {
   }
 
   /**
-   * A message's body.
-   *
-   * @throws CallException if it is too long when it is unpacked, or finds no room
+   * Returns a message's uncompressed body.
+   * @throws CallException if the decompressed body is too large, or there is no memory
    */
   ByteBuffer plain(Message message) {
     ByteBuffer body = message.getBody().asReadOnlyByteBuffer();
@@ -36,7 +33,8 @@ final class SentBodies {
 
   private ByteBuffer unpacked(ByteBuffer body) {
     if (!allowed) {
-      // First: a few bytes of somebody without the right could cost a lot.
+      // Checks the permission first, because a few bytes from an unauthorized client could be
+      // expensive to decompress.
       from.services().topics().requireToSend(topic);
       allowed = true;
     }
@@ -47,14 +45,14 @@ final class SentBodies {
             Code.MESSAGE_BODY_TOO_LARGE,
             "the bodies of the call have more than "
                 + SettingsAnswer.MAX_BODY_BYTES
-                + " bytes when they are unpacked");
+                + " bytes when they are decompressed");
       }
       from.memory().take(length);
       leftBytes -= (int) length;
       return ByteBuffer.wrap(Packing.GZIP.unpack(body, (int) length));
     } catch (IOException e) {
       throw new CallException(
-          Code.MESSAGE_CORRUPTED, "the body is not what gzip gives: " + e.getMessage());
+          Code.MESSAGE_CORRUPTED, "the body is not valid gzip data: " + e.getMessage());
     }
   }
 }

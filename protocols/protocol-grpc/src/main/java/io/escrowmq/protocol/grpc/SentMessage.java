@@ -14,8 +14,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Messages of clients in the broker's form: what has a field here becomes the property that clients
- * of the remoting protocol write for the same.
+ * Converts the messages of gRPC clients to the broker's form. Each message field becomes the property that remoting clients use for the same purpose.
  */
 final class SentMessage {
 
@@ -26,9 +25,8 @@ final class SentMessage {
   private SentMessage() {}
 
   /**
-   * What the broker is asked to store.
-   *
-   * @throws CallException if the message is not well-formed
+   * Builds the send request for a message.
+   * @throws CallException if the message is invalid
    */
   static SendRequest of(Message message, String topic, GrpcCaller from, SentBodies bodies) {
     SystemProperties system = message.getSystemProperties();
@@ -57,7 +55,9 @@ final class SentMessage {
         .build();
   }
 
-  /** What the client calls a message that {@link #of} made. */
+  /**
+   * Returns the client's message id of a request that {@link #of} built.
+   */
   static String id(SendRequest request) {
     return MessageProperties.find(request.propertiesText(), MessageProperties.UNIQUE_KEY)
         .orElse("");
@@ -81,7 +81,7 @@ final class SentMessage {
                 Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
                 "a property cannot have the name '"
                     + CONTROL.matcher(name).replaceAll("?")
-                    + "': it is empty, has a control character, or means something to the server");
+                    + "': it is empty, has a control character, or is reserved by the server");
           }
           put(properties, name, value);
         });
@@ -124,7 +124,9 @@ final class SentMessage {
     }
   }
 
-  /** Clients of this protocol have no producer groups: whoever sends to the topic can be asked. */
+  /**
+   * gRPC clients have no producer groups, so any producer of the topic can receive the check-back.
+   */
   private static void addTransaction(
       Map<String, String> properties, SystemProperties system, String topic) {
     properties.put(MessageProperties.TRANSACTION, "true");

@@ -24,9 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the server shows to clients that want encryption: the operator's certificate, or one of its
- * own. RocketMQ's Java client encrypts unless told otherwise and trusts any certificate.
- * Thread-safe.
+ * Provides the TLS context for clients: with the operator's certificate, or else a self-signed one. RocketMQ's Java client uses TLS by default and trusts any certificate. Thread-safe.
  */
 final class ServerCertificate {
 
@@ -39,8 +37,7 @@ final class ServerCertificate {
 
   /**
    * Reads the operator's files, if there are any; blocks.
-   *
-   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if they cannot be used
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the files cannot be used
    */
   ServerCertificate(GrpcSettings settings, TimeSource time) {
     this.settings = settings;
@@ -54,19 +51,25 @@ final class ServerCertificate {
                 .orElse(null);
   }
 
-  /** The operator's files, where they are in use. */
+  /**
+   * Returns the operator's files, if they are in use.
+   */
   Optional<TlsFiles> files() {
     return files == null ? Optional.empty() : settings.certificate();
   }
 
-  /** Looks whether the files changed; blocks. */
+  /**
+   * Reloads the files if they have changed; blocks.
+   */
   void refresh() {
     if (files != null) {
       files.refresh();
     }
   }
 
-  /** For connections that begin now. The server's own certificate is made with the first one. */
+  /**
+   * Returns the context for new connections. A self-signed certificate is created at the first call.
+   */
   SslContext current() {
     return files == null ? own() : files.current();
   }
@@ -90,8 +93,7 @@ final class ServerCertificate {
       }
       own = made;
       LOG.info(
-          "gRPC clients that encrypt are shown a certificate that the server made for itself; set"
-              + " {}.tls-certificate and tls-key for one that they can check",
+          "gRPC clients that use TLS are shown a self-signed certificate; set" + " {}.tls-certificate and tls-key for one that they can verify",
           GrpcSettings.PREFIX);
     }
     return made;

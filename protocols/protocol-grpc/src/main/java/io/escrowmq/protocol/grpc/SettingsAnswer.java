@@ -11,10 +11,14 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** What the server makes of a client's settings: the numbers that clients follow. */
+/**
+ * Builds the server's response to a client's settings, with the limits and retry policies that the client must follow.
+ */
 final class SettingsAnswer {
 
-  /** Largest body that clients send, as the broker's limit is. */
+  /**
+   * The maximum body size for clients, equal to the broker's limit.
+   */
   static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
 
   private static final int SEND_ATTEMPTS = 3;
@@ -23,12 +27,16 @@ final class SettingsAnswer {
   private static final int RECEIVE_BATCH = 32;
   private static final Duration LONG_POLLING = Duration.ofSeconds(20);
 
-  /** From the third delay level on, as retries of RocketMQ's other clients. */
+  /**
+   * The delay levels from the third on, which RocketMQ's other clients use for retries.
+   */
   private static final int[] LEVELS_SECONDS = {
     10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200
   };
 
-  /** The same as a rule. */
+  /**
+   * An exponential approximation of the delay levels.
+   */
   private static final ExponentialBackoff LEVELS_AS_RULE = rule(10_000, 7_200_000, 2);
 
   private SettingsAnswer() {}
@@ -50,7 +58,7 @@ final class SettingsAnswer {
       case RetryPolicy.Exponential it ->
           policy.setExponentialBackoff(rule(it.initialMs(), it.maxMs(), it.multiplier()));
       case RetryPolicy.Customized it ->
-          // As the policy says for the first attempt after a failure, the second and so on.
+          // The policy's delays for the first retry, the second, and so on.
           policy.setCustomizedBackoff(
               list(
                   IntStream.range(0, it.delaysMs().size())
@@ -60,7 +68,8 @@ final class SettingsAnswer {
               list(IntStream.of(LEVELS_SECONDS).mapToLong(seconds -> seconds * 1_000L)));
     }
     if (policy.hasCustomizedBackoff() && asked.getUserAgent().getLanguage() == Language.NODE_JS) {
-      // That client (1.0.8) passes over a list, and then gives an ordered message up at once.
+      // That client (1.0.8) ignores a list of delays, and then gives up on an ordered message
+      // immediately.
       policy.setExponentialBackoff(LEVELS_AS_RULE);
     }
     answer

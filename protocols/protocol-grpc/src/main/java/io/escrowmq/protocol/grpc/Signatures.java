@@ -13,10 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds out who signed a call: the header {@code authorization} has the user's name, and the
- * HMAC-SHA1 of the header {@code x-mq-date-time} under the user's secret, hexadecimal (source:
- * Apache RocketMQ's gRPC clients). Nothing of the request is signed, and the time is the client's
- * own, without a zone: whoever reads a signed call can make others, so such clients should encrypt.
+ * Verifies the signature of a call. The header {@code authorization} contains the user name and the hexadecimal HMAC-SHA1 of the header {@code x-mq-date-time} under the user's secret (source: Apache RocketMQ's gRPC clients). The request itself is not signed, and the time is the client's local time without a zone. An eavesdropper can therefore reuse a signature for other calls, so these clients should use TLS.
  */
 final class Signatures {
 
@@ -24,7 +21,9 @@ final class Signatures {
   private static final Metadata.Key<String> DATE_TIME = Admission.text("x-mq-date-time");
   private static final String ALGORITHM = "HmacSHA1";
 
-  /** Some clients add a region and a service to the name, behind slashes. */
+  /**
+   * Some clients append a region and a service to the name, separated by slashes.
+   */
   private static final Pattern FORM =
       Pattern.compile(
           "MQv2-HMAC-SHA1 +Credential=([^,/]*)[^,]*, *SignedHeaders=x-mq-date-time,"
@@ -33,9 +32,8 @@ final class Signatures {
   private Signatures() {}
 
   /**
-   * Who signed the call.
-   *
-   * @throws CallException if nobody did who is known here
+   * Returns the user that signed the call.
+   * @throws CallException if the call is not signed by a known user
    */
   static Principal signer(Authority authority, Metadata headers) {
     String authorization = headers.get(AUTHORIZATION);
@@ -43,9 +41,7 @@ final class Signatures {
     if (authorization == null || time == null) {
       throw new CallException(
           Code.UNAUTHORIZED,
-          "the call is not signed, and this server asks who its clients are. Give the client a user"
-              + " and its secret: in Java setCredentialProvider(new"
-              + " StaticSessionCredentialsProvider(accessKey, secretKey))");
+          "the call is not signed, and this server requires authentication. Give the client" + " a user and its secret: in Java setCredentialProvider(new" + " StaticSessionCredentialsProvider(accessKey, secretKey))");
     }
     Matcher form = FORM.matcher(authorization);
     if (!form.matches()) {
@@ -61,8 +57,7 @@ final class Signatures {
                 Code.UNAUTHORIZED,
                 "the call is signed in the name of '"
                     + name
-                    + "', but that user is unknown or disabled here or has another secret. Check"
-                    + " access key and secret key of the client"));
+                    + "', but that user is unknown or disabled here or has a different" + " secret. Check access key and secret key of the client"));
   }
 
   private static boolean isSignature(Principal user, String time, String given) {

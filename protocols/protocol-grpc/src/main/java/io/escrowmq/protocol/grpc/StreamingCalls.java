@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one kind of calls with one request, which may wait long for something to answer, and an
- * answer in pieces. A piece is made when the client has taken the one before: what it does not take
- * is not in memory twice.
+ * Handles the calls of one server-streaming method, whose single request may long-poll. Each part of the response is created only when the client has read the previous one, so unread data is not held in memory twice.
  */
 final class StreamingCalls<Q extends Message, A extends Message>
     implements ServerCallHandler<Request<Q>, A> {
 
-  /** An answer must have arrived before the client gives up, however busy both sides are. */
+  /**
+   * The response must arrive before the client's deadline, even if both sides are busy.
+   */
   private static final long MOST_SPARE_MS = 2_000;
 
   private final CallEnds<Q, A> ends;
@@ -33,42 +33,59 @@ final class StreamingCalls<Q extends Message, A extends Message>
   private final Answering<Q, A> answering;
   private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
 
-  /** What everybody is told once the server stops. */
+  /**
+   * The response to all calls once the server is stopping.
+   */
   private volatile @Nullable A last;
 
-  /** Answers a request, on a virtual thread. What it throws is told to the client. */
+  /**
+   * Handles a request on a virtual thread. A thrown exception is sent to the client as an error.
+   */
   @FunctionalInterface
   interface Answering<Q, A> {
     void answer(Q request, GrpcCaller from, Waiter<A> waiter);
   }
 
-  /** Who waits for the answer. Thread-safe. */
+  /**
+   * A call that waits for its response. Thread-safe.
+   */
   interface Waiter<A> {
 
-    /** False once the client wants no answer any more. */
+    /**
+     * Returns false once the client has cancelled the call.
+     */
     boolean isOpen();
 
-    /** How long it waits, milliseconds. */
+    /**
+     * Returns how long the call may wait, in milliseconds.
+     */
     long patienceMs();
 
     /**
-     * The answer, once.
-     *
-     * @return false if the client wants none any more; then the pieces are not closed
+     * Sends the response. Call at most once.
+     * @return false if the call has already ended; the parts are then not closed
      */
     boolean answer(Pieces<A> pieces);
 
-    /** There is none, for this reason, if one is known. */
+    /**
+     * Rejects the call with the given reason, if one is known.
+     */
     void refuse(@Nullable Throwable reason);
   }
 
-  /** An answer. */
+  /**
+   * The parts of a response.
+   */
   interface Pieces<A> extends Iterator<A>, AutoCloseable {
 
-    /** What is in memory for it until it is closed. */
+    /**
+     * Returns the memory that the response holds until it is closed.
+     */
     long bytes();
 
-    /** All pieces were sent, or the client wants no more. */
+    /**
+     * Called when all parts are sent, or the client has cancelled the call.
+     */
     @Override
     void close();
   }
@@ -84,7 +101,9 @@ final class StreamingCalls<Q extends Message, A extends Message>
     this.answering = answering;
   }
 
-  /** Answers everybody that there is nothing: who waits, and who asks from now on. */
+  /**
+   * Completes all waiting and future calls with the given status.
+   */
   void endWaiting(Status status) {
     A answer = ends.answer(status);
     last = answer;
@@ -100,14 +119,14 @@ final class StreamingCalls<Q extends Message, A extends Message>
     }
     Waiting one = new Waiting(call, caller.get(), Context.current().getDeadline());
     one.caller.memory().ifRefused(one::refuse);
-    // One more than there may be, so that a second one is noticed.
+    // Requests one message more than allowed, so that a second request is detected.
     call.request(2);
     return one;
   }
 
   /** How long a call may wait for messages if {@code leftMs} remain until its deadline. */
   static long waitMs(long leftMs, long requestTimeoutMs) {
-    // A client gives a call as much more than it wants to wait as any other call may take.
+    // A client's deadline is its long-poll time plus its normal request timeout.
     long spareMs = Math.min(requestTimeoutMs, MOST_SPARE_MS);
     return Math.max(leftMs / 2, leftMs - spareMs);
   }
@@ -143,7 +162,9 @@ final class StreamingCalls<Q extends Message, A extends Message>
       }
     }
 
-    /** The request, once it is there and the call is not over. */
+    /**
+     * Returns the request, if it has arrived and the call has not ended.
+     */
     private synchronized @Nullable Request<Q> asked() {
       if (request == null) {
         misused("this call takes a request");
@@ -169,7 +190,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
             try {
               answering.answer(asked.read(caller.memory()), caller, this);
             } catch (Throwable e) {
-              // Top of a thread: whatever happens, the call is answered.
+              // Top-level handler: every failure must result in a response.
               refuse(e);
             }
           });
@@ -208,7 +229,9 @@ final class StreamingCalls<Q extends Message, A extends Message>
       finish(ends.refusal(reason));
     }
 
-    /** Ends the call with an answer of one piece. */
+    /**
+     * Ends the call with a single-part response.
+     */
     private synchronized void finish(A answer) {
       if (!over) {
         over = true;

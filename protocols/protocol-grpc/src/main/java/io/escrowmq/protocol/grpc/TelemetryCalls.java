@@ -21,13 +21,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Clients' streams: each says what it is, as often as it likes, and hears what the server makes of
- * it. The next word is read when the last was answered, so a stream costs no queue and no thread.
+ * Handles the telemetry streams, on which a client sends its settings any number of times and receives the server's response. The next command is read only after the previous one is answered, so a stream needs no queue and no thread.
  */
 final class TelemetryCalls
     implements ServerCallHandler<Request<TelemetryCommand>, TelemetryCommand> {
 
-  /** Attempts of a group that the broker does not know, as of one that it creates. */
+  /**
+   * The retries for a group that the broker does not know, the same as for a group that it creates.
+   */
   private static final int DEFAULT_RETRIES = 16;
 
   private final GrpcNode node;
@@ -62,7 +63,9 @@ final class TelemetryCalls
     return new Listener(client, call);
   }
 
-  /** For event loops. */
+  /**
+   * Closes the client asynchronously, so that event loops can call this method.
+   */
   private void end(Client client, Status status) {
     node.blocking().execute(() -> clients.closed(client, status));
   }
@@ -86,7 +89,7 @@ final class TelemetryCalls
       try {
         CallMemory memory = client.origin().memory();
         TelemetryCommand command = request.read(memory);
-        // Else it is the answer to a question that this server does not ask.
+        // Any other command is a reply to a request that this server never sends.
         if (command.hasSettings()) {
           Settings answer = settings(client, command.getSettings());
           TelemetryCalls.answer(client, TelemetryCommand.newBuilder().setSettings(answer).build());
@@ -94,7 +97,7 @@ final class TelemetryCalls
         memory.keep(client.describedBytes());
         call.request(1);
       } catch (Throwable e) {
-        // Top of a thread: a client that gets no answer would wait for it.
+        // Top-level handler: without a response, the client would keep waiting.
         clients.closed(client, status(e));
       }
     }
@@ -106,7 +109,7 @@ final class TelemetryCalls
 
     @Override
     public void onHalfClose() {
-      // It hears first what became of its last word.
+      // The client first receives the response to its last command.
       var _ = working.thenRunAsync(() -> clients.lost(client, Status.OK), node.blocking());
     }
 
@@ -117,8 +120,7 @@ final class TelemetryCalls
   }
 
   /**
-   * The client for Node.js (1.0.8) overlooks settings that come while it still asks for the routes
-   * of its topics, and then waits for others before it begins.
+   * The Node.js client (1.0.8) misses settings that arrive while it is still fetching its topic routes, and then waits for further settings before it starts.
    */
   private static void answer(Client client, TelemetryCommand settings) {
     if (settings.getSettings().getUserAgent().getLanguage() == Language.NODE_JS) {
@@ -128,7 +130,9 @@ final class TelemetryCalls
     }
   }
 
-  /** A stream has no other status than gRPC's own. */
+  /**
+   * A stream can end only with gRPC's own status.
+   */
   private Status status(Throwable failure) {
     io.escrowmq.protocol.grpc.v2.Status told = Refusals.of("Telemetry", failure);
     node.traffic().count(TrafficMetric.CALLS_REFUSED_TOTAL);

@@ -3,13 +3,17 @@ package io.escrowmq.protocol.grpc;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 
-/** Times as the protocol writes them. */
+/**
+ * Converts between milliseconds and protobuf timestamps and durations.
+ */
 final class Times {
 
   private static final long MS_PER_SECOND = 1_000;
   private static final int NANOS_PER_MS = 1_000_000;
 
-  /** More seconds than any time that means something, and few enough to count in milliseconds. */
+  /**
+   * Larger than any meaningful time, and small enough to convert to milliseconds without overflow.
+   */
   private static final long MOST_SECONDS = Long.MAX_VALUE / MS_PER_SECOND / 2;
 
   private Times() {}

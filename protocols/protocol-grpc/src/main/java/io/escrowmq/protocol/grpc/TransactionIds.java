@@ -3,7 +3,9 @@ package io.escrowmq.protocol.grpc;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.spi.protocol.TransactionHandle;
 
-/** What clients know a transaction by: the two numbers of its handle, hexadecimal, with a dash. */
+/**
+ * Converts a transaction handle to and from the id that clients see: its two numbers in hexadecimal, separated by a dash.
+ */
 final class TransactionIds {
 
   private static final char SEPARATOR = '-';
@@ -18,9 +20,8 @@ final class TransactionIds {
   }
 
   /**
-   * The transaction that a client means.
-   *
-   * @throws CallException if this server never made such an id
+   * Parses a transaction id.
+   * @throws CallException if this server cannot have issued the id
    */
   static TransactionHandle parse(String id) {
     int end = id.indexOf(SEPARATOR);
@@ -30,11 +31,10 @@ final class TransactionIds {
             Long.parseLong(id.substring(0, end), HEX), Long.parseLong(id.substring(end + 1), HEX));
       }
     } catch (NumberFormatException _) {
-      // The same as below.
+      // Falls through to the error below.
     }
     throw new CallException(
         Code.INVALID_TRANSACTION_ID,
-        "this is no transaction id of this server; send the id as the answer to the message gave"
-            + " it, or the question about it");
+        "this is not a transaction id of this server; send the id exactly as it came in the" + " send response or the check-back");
   }
 }

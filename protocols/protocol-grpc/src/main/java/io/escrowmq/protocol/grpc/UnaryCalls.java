@@ -14,7 +14,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Takes one kind of calls with one request and one answer. */
+/**
+ * Handles the calls of one unary method.
+ */
 final class UnaryCalls<Q extends Message, A extends Message>
     implements ServerCallHandler<Request<Q>, A> {
 
@@ -23,7 +25,9 @@ final class UnaryCalls<Q extends Message, A extends Message>
   private final Executor blocking;
   private final Answering<Q, A> answering;
 
-  /** Answers a request. Called on an event loop: it must not block. */
+  /**
+   * Handles a request. Called on an event loop, so it must not block.
+   */
   @FunctionalInterface
   interface Answering<Q, A> {
     CompletionStage<A> answer(Q request, GrpcCaller from);
@@ -49,7 +53,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
     }
     Listener listener = new Listener(call, caller.get());
     listener.caller.memory().ifRefused(listener::refuse);
-    // One more than there may be, so that a second one is noticed.
+    // Requests one message more than allowed, so that a second request is detected.
     call.request(2);
     return listener;
   }
@@ -59,7 +63,9 @@ final class UnaryCalls<Q extends Message, A extends Message>
     private final GrpcCaller caller;
     private @Nullable Request<Q> request;
 
-    /** Whoever sets it ends the call. */
+    /**
+     * The thread that sets this flag ends the call.
+     */
     private final AtomicBoolean over = new AtomicBoolean();
 
     Listener(ServerCall<Request<Q>, A> call, GrpcCaller caller) {
@@ -99,7 +105,7 @@ final class UnaryCalls<Q extends Message, A extends Message>
                     .thenCompose(it -> answering.answer(it, caller))
                 : answering.answer(asked.read(caller.memory()), caller);
       } catch (Throwable e) {
-        // Top of a call: whatever happens in it, it is answered.
+        // Top-level handler: every failure must result in a response.
         answer = CompletableFuture.failedFuture(e);
       }
       answer.whenComplete(this::answered);

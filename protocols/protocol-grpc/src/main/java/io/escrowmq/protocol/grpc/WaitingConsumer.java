@@ -7,10 +7,14 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** One call that waits for messages: over when the client gives up, whatever else it does. */
+/**
+ * Represents one long poll to the broker. It is closed when the client cancels the call, regardless of the client's other calls.
+ */
 record WaitingConsumer(GrpcCaller from, BooleanSupplier open) implements ClientConnection {
 
-  /** It is passed over while clients do not take what they have: before it is given anything. */
+  /**
+   * The consumer also counts as closed while too many response bytes are unread, so it is skipped before any message is leased to it.
+   */
   static WaitingConsumer of(GrpcCaller from, StreamingCalls.Waiter<?> waiter) {
     return new WaitingConsumer(from, () -> waiter.isOpen() && from.memory().hasRoomToAnswer(0));
   }

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** What Alibaba's SDKs are told, in XML. Thread-safe. */
+/**
+ * Builds the XML responses for Alibaba's SDKs. Thread-safe.
+ */
 final class AlibabaAnswers implements Receiving.Form {
 
   private static final int OK = 200;
@@ -35,7 +37,9 @@ final class AlibabaAnswers implements Receiving.Form {
     this.time = time;
   }
 
-  /** Why a request failed. */
+  /**
+   * Returns the error response for a failed request.
+   */
   static Answer refusal(Problem problem, long nowMs) {
     String message =
         problem.hint().isEmpty() ? problem.detail() : problem.detail() + ". " + problem.hint();
@@ -51,17 +55,23 @@ final class AlibabaAnswers implements Receiving.Form {
         status, "text/xml;charset=UTF-8", xml, Map.of("x-mq-request-id", requestId(nowMs)));
   }
 
-  /** The SDKs show it to their users: with the time, an operator knows where to look. */
+  /**
+   * The SDKs show the request id to their users; a timestamp tells an operator where to look in the log.
+   */
   private static String requestId(long nowMs) {
     return Instant.ofEpochMilli(nowMs).toString();
   }
 
-  /** The broker has the message. */
+  /**
+   * Returns the response for a stored message.
+   */
   Answer sent(SentMessage message, SendReceipt receipt) {
     return of(CREATED, message.answer(receipt), time.nowMs());
   }
 
-  /** All receipts counted but these. */
+  /**
+   * Returns the response to an acknowledgement or decision, listing the receipts that failed.
+   */
   Answer settled(List<ReceiptFault> faults) {
     return faults.isEmpty()
         ? of(NO_CONTENT, new byte[0], time.nowMs())
@@ -82,7 +92,9 @@ final class AlibabaAnswers implements Receiving.Form {
             .toList());
   }
 
-  /** Half messages that their producer has to decide. */
+  /**
+   * Returns the response with the half messages that their producer must decide.
+   */
   Answer half(List<HalfMessages.Half> found, String broker) {
     PopLease turn = new PopLease(time.nowMs(), HalfMessages.TURN.toMillis(), 0);
     Unpacking unpacking = new Unpacking();
@@ -124,7 +136,9 @@ final class AlibabaAnswers implements Receiving.Form {
             message.attempt()));
   }
 
-  /** When the group failed at the message for the first time, if it did. */
+  /**
+   * Returns the time of the group's first failed attempt, or else the time of this delivery.
+   */
   private static long firstMs(Message stored, PopLease lease) {
     return AttemptHistory.of(stored.propertiesText()).stream()
         .findFirst()

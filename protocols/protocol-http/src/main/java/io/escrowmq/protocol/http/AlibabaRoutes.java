@@ -23,8 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What Alibaba's published SDKs ask for, on one address for each topic. What they send and read is
- * in the package {@code alibaba}; all else is as on the other routes. Thread-safe.
+ * Handles the requests of Alibaba's published SDKs, which use one URL per topic. The wire format is in the package {@code alibaba}; the behavior is otherwise that of the other routes. Thread-safe.
  */
 final class AlibabaRoutes {
 
@@ -34,7 +33,9 @@ final class AlibabaRoutes {
   private static final Set<String> PARAMETERS =
       Set.of("consumer", "numOfMessages", "waitseconds", "tag", "trans", "ns");
 
-  /** What the SDKs promise to their users. */
+  /**
+   * The lease duration that the SDKs document to their users.
+   */
   private static final Duration LEASE = Duration.ofMinutes(5);
 
   private final HttpNode node;
@@ -51,12 +52,16 @@ final class AlibabaRoutes {
     this.answers = new AlibabaAnswers(node.context().time());
   }
 
-  /** Whether the request is for one of these routes. */
+  /**
+   * Returns whether the request is for one of these routes.
+   */
   static boolean isFor(HttpRequest head) {
     return head.uri().startsWith(TOPICS);
   }
 
-  /** Who signed the request; empty if nobody did, or it is for another route. */
+  /**
+   * Returns the signature of the request; empty if the request is unsigned or for another route.
+   */
   static Optional<SignedLogin> login(HttpRequest head, long nowMs) {
     return isFor(head) ? SignedLogin.of(head, nowMs) : Optional.empty();
   }
@@ -74,7 +79,9 @@ final class AlibabaRoutes {
         .thenApply(receipt -> answers.sent(message, receipt));
   }
 
-  /** Messages for a consumer, or half messages for their producer. */
+  /**
+   * Returns messages to a consumer, or half messages to their producer.
+   */
   CompletionStage<Answer> receive(Request request, ByteBuffer body) {
     Query query = request.query();
     query.refuseOthers(PARAMETERS, "");
@@ -92,8 +99,8 @@ final class AlibabaRoutes {
 
   private static HttpProblemException unknown(String kind) {
     return HttpProblemException.invalid(
-        "'trans' is '" + kind + "', which means nothing here",
-        "Consumers say order, or leave it out; producers say pop, commit or rollback.");
+        "'trans' is '" + kind + "', which is not supported",
+        "Consumers send order, or leave it out; producers send pop, commit or rollback.");
   }
 
   private static PopRequest pop(
@@ -126,7 +133,8 @@ final class AlibabaRoutes {
     HttpCaller caller = request.caller();
     BrokerServices services = caller.services();
     String topic = request.name("topic");
-    // Else who may not would wait for ever: what he may not decide is left out.
+    // Otherwise an unauthorized caller would poll forever, because transactions that it may not
+    // decide are filtered out.
     services.authority().require(new Need(Resource.topic(topic), Action.PUB));
     HalfMessages.Wish wish =
         new HalfMessages.Wish(services.operations().transactionDesk().pullChecks(), topic, most);

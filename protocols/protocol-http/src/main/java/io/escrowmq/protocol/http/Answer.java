@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a request gets. Immutable. */
+/**
+ * The response to a request. Immutable.
+ */
 final class Answer {
 
   private static final int OK = 200;
@@ -37,63 +39,81 @@ final class Answer {
   }
 
   /**
-   * JSON.
-   *
-   * @param value a record, a collection or a map, which is written on the event loop, and not by
-   *     who has stored a message; or written JSON as bytes, if it is long
+   * Creates a JSON response.
+   * @param value a record, collection or map, which is serialized on the event loop rather than on the thread that stored the message; or the serialized bytes, for a large value
    */
   static Answer json(int status, Object value) {
     return new Answer(status, JSON, value, Map.of(), null);
   }
 
-  /** The same in another type of JSON, with headers. */
+  /**
+   * Creates a JSON response with a specific content type and headers.
+   */
   static Answer json(int status, String type, Object value, Map<String, String> headers) {
     return new Answer(status, type, value, Map.copyOf(headers), null);
   }
 
-  /** Something else that is written already. */
+  /**
+   * Creates a response with an already serialized body.
+   */
   static Answer written(int status, String type, byte[] body, Map<String, String> headers) {
     return new Answer(status, type, body, Map.copyOf(headers), null);
   }
 
-  /** An answer that goes on with events. */
+  /**
+   * Creates a streaming response with server-sent events.
+   */
   static Answer events(Outlet.Source source) {
     return new Answer(OK, "text/event-stream", source, Map.of(), null);
   }
 
-  /** An answer that goes on in both directions. */
+  /**
+   * Creates a response that upgrades the connection to a WebSocket.
+   */
   static Answer socket(Outlet.Source source) {
     return new Answer(OK, SOCKET, source, Map.of(), null);
   }
 
-  /** Whether it goes on in both directions. */
+  /**
+   * Returns whether the response upgrades the connection to a WebSocket.
+   */
   boolean isSocket() {
     return type.equals(SOCKET);
   }
 
-  /** Who goes on with the answer; empty if it is complete. */
+  /**
+   * Returns the source of a streaming response; empty for a complete response.
+   */
   Optional<Outlet.Source> source() {
     return value instanceof Outlet.Source source ? Optional.of(source) : Optional.empty();
   }
 
-  /** What it says. */
+  /**
+   * Returns the serialized body.
+   */
   byte[] json() {
     return value instanceof byte[] written ? written : Json.write(value);
   }
 
-  /** The same. If the client certainly does not get it, this is done. */
+  /**
+   * Returns a copy that runs the action if the client certainly does not receive the response.
+   */
   Answer ifLost(Runnable action) {
     return new Answer(status, type, value, headers, action);
   }
 
-  /** The client did not get it. */
+  /**
+   * Reports that the client did not receive the response.
+   */
   void lost() {
     if (ifLost != null) {
       ifLost.run();
     }
   }
 
-  /** The same for the client, with or without its body. */
+  /**
+   * Converts this to an HTTP response, with or without the body.
+   */
   FullHttpResponse response(boolean withBody) {
     byte[] body = json();
     FullHttpResponse response =
@@ -106,7 +126,7 @@ final class Answer {
         .set(HttpHeaderNames.CONTENT_TYPE, type)
         .set(HttpHeaderNames.CONTENT_LENGTH, body.length);
     if (status == HttpResponseStatus.NO_CONTENT.code()) {
-      // It must not have a length (RFC 9110, section 8.6).
+      // A 204 response must not have a Content-Length (RFC 9110, section 8.6).
       response.headers().remove(HttpHeaderNames.CONTENT_LENGTH);
     }
     headers.forEach((name, text) -> response.headers().set(name, text));

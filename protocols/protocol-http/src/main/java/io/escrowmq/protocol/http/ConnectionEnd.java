@@ -10,36 +10,38 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The end of a connection of HTTP/1.1, in one direction or both. Stateless; on the event loop only.
+ * Handles half-closing and closing HTTP/1.1 connections. Stateless; call on the event loop only.
  */
 final class ConnectionEnd {
 
   private ConnectionEnd() {}
 
-  /** From now on, a client may end its direction and still get an answer. */
+  /**
+   * Lets a client shut down its output and still receive a response.
+   */
   static void allowHalfClosure(ChannelHandlerContext context) {
     if (context.channel() instanceof DuplexChannel channel) {
       boolean _ = channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
   }
 
-  /** Whether the client sends no more. */
+  /**
+   * Returns whether the client has shut down its output.
+   */
   static boolean isHalfClosed(ChannelHandlerContext context) {
     return context.channel() instanceof DuplexChannel channel && channel.isInputShutdown();
   }
 
   /**
-   * Reads on, or not. Never from a client that sends no more: Netty's epoll has forgotten it then,
-   * and would fail, as it does for answers that do not fit into the socket's memory.
+   * Resumes or suspends reading. Never resumes for a half-closed client: Netty's epoll transport has deregistered the channel by then and would fail, as it does for responses that do not fit into the socket buffer.
    */
   static void read(ChannelHandlerContext context, boolean more) {
     context.channel().config().setAutoRead(more && !isHalfClosed(context));
   }
 
   /**
-   * Ends the connection when the client has taken what was written, however long that takes it.
-   *
-   * @param time for which it may go on sending then
+   * Closes the connection once the client has read all written data, however long that takes.
+   * @param time how long the client may continue sending after that
    */
   static void close(ChannelHandlerContext context, Duration time) {
     if (isHalfClosed(context)) {
@@ -53,7 +55,9 @@ final class ConnectionEnd {
     Farewell.say(context.channel());
   }
 
-  /** The same for a client that sends no more. */
+  /**
+   * Closes a half-closed connection once all written data is sent.
+   */
   static void closeWhenSent(ChannelHandlerContext context) {
     var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }

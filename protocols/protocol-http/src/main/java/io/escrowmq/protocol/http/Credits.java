@@ -10,50 +10,65 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Each message that was pushed to a consumer costs him a credit. He gets it back when he says what
- * became of the message, or when his time for it is over. Thread-safe.
+ * Tracks the credits of push consumers. Each pushed message costs one credit, which is returned when the message is settled or its lease expires. Thread-safe.
  */
 final class Credits {
 
   private final TimeSource time;
   private final Map<Held, Lease> held = new ConcurrentHashMap<>();
 
-  /** A consumer. */
+  /**
+   * A push consumer.
+   */
   @FunctionalInterface
   interface Consumer {
 
-    /** He can take one more. */
+    /**
+     * Returns one credit to the consumer.
+     */
     void credit();
   }
 
-  /** A message that a group's consumer has. */
+  /**
+   * A message that is leased to a consumer of a group.
+   */
   private record Held(String group, Delivery delivery) {
 
-    /** The same for all messages of a queue that were handed over together. */
+    /**
+     * Returns a key that is equal for all messages of a queue that were delivered together.
+     */
     Held handover() {
       return new Held(
           group, new Delivery(delivery.queue(), 0, delivery.popTimeMs(), delivery.generation()));
     }
   }
 
-  /** Whose it is, and until when. */
+  /**
+   * The consumer that holds a message, and the end of its lease.
+   */
   private record Lease(Consumer consumer, long endNanos) {}
 
   Credits(TimeSource time) {
     this.time = time;
   }
 
-  /** The consumer gets a message for so long. */
+  /**
+   * Records that a message is leased to the consumer for the given time.
+   */
   void spend(Consumer consumer, String group, Delivery delivery, Duration lease) {
     held.put(new Held(group, delivery), new Lease(consumer, time.nanos() + lease.toNanos()));
   }
 
-  /** Somebody has said what became of these messages. */
+  /**
+   * Returns the credits of messages that were settled, on any connection.
+   */
   void settled(String group, List<Delivery> deliveries) {
     deliveries.forEach(delivery -> giveBack(new Held(group, delivery)));
   }
 
-  /** Somebody has these messages for longer, with all that were handed over with them. */
+  /**
+   * Extends the leases of these messages, and of all messages that were delivered with them.
+   */
   void extended(String group, List<Delivery> deliveries, Duration lease) {
     long end = time.nanos() + lease.toNanos();
     Set<Held> longer =
@@ -71,7 +86,9 @@ final class Credits {
     }
   }
 
-  /** Gives credits back for messages whose time is over. To be called every now and then. */
+  /**
+   * Returns the credits of messages whose leases have expired. Call periodically.
+   */
   void look() {
     long now = time.nanos();
     held.forEach((message, lease) -> {
@@ -81,7 +98,9 @@ final class Credits {
     });
   }
 
-  /** The consumer is gone. What he has comes to others when its time is over. */
+  /**
+   * Stops tracking a disconnected consumer. Its messages are redelivered when their leases expire.
+   */
   void forget(Consumer consumer) {
     held.values().removeIf(lease -> lease.consumer().equals(consumer));
   }

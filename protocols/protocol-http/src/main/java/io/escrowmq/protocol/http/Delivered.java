@@ -19,14 +19,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as its consumer gets it. What is empty is left out, except a body.
- *
- * @param receipt by which the consumer says what became of it
- * @param attempt how often the group has had it, this time included
- * @param bornAt when it was sent, ISO-8601
- * @param body text; absent if it is none
- * @param bodyBase64 the same as bytes, if they are no text
- * @param packed how the bytes are still packed, for example {@code zstd}
+ * The JSON form of a delivered message. Empty fields are omitted, except the body.
+ * @param receipt the receipt with which the consumer settles the message
+ * @param attempt the number of deliveries to the group, including this one
+ * @param bornAt the send time, in ISO-8601
+ * @param body the body as text; absent if it is not valid UTF-8
+ * @param bodyBase64 the body in Base64, if it is not text
+ * @param packed the compression that still applies to the body, for example {@code zstd}
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 record Delivered(
@@ -46,9 +45,8 @@ record Delivered(
     @Nullable String packed) {
 
   /**
-   * One of several in an answer.
-   *
-   * @param unpacking the same for all of them
+   * Converts one of several messages in a response.
+   * @param unpacking shared by all messages of the response
    */
   static Delivered of(Message message, PopLease lease, String broker, Unpacking unpacking) {
     return of(

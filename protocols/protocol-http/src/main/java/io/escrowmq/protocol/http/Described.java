@@ -8,9 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 
 /**
- * A message as a request describes it.
- *
- * @param group of its producer
+ * A message as specified in a send request.
+ * @param group the producer group
  */
 record Described(PlainMessage message, String group) {
 
@@ -26,7 +25,9 @@ record Described(PlainMessage message, String group) {
   private static final Set<String> PARAMETERS =
       Set.of(TOPIC, GROUP, TAG, KEY, ORDERING_KEY, DELIVER_AT, DELAY);
 
-  /** By parameters, beside a body that is the message's. */
+  /**
+   * Parses the message from the query parameters; the request body is the message body.
+   */
   static Described by(Query query, ByteBuffer body, long nowMs) {
     query.refuseOthers(PARAMETERS, PROPERTY);
     String topic =
@@ -47,7 +48,9 @@ record Described(PlainMessage message, String group) {
         query.one(GROUP).orElse(Sending.GROUP));
   }
 
-  /** By the members of a JSON object; others may belong to the request too. */
+  /**
+   * Parses the message from the fields of a JSON object, which may have other fields too.
+   */
   static Described by(JsonObject members, long nowMs) {
     String topic = members.text(TOPIC);
     long delayMs = members.number(DELAY, 0, 0, MessageFields.MAX_DELAY_MS);

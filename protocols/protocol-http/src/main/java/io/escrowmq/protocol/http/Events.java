@@ -14,13 +14,17 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 
-/** Server-sent events, as the HTML standard describes them. Stateless. */
+/**
+ * Encodes server-sent events, as specified by the HTML standard. Stateless.
+ */
 final class Events implements Outlet.Form {
 
   private static final byte[] COMMENT = {':', '\n', '\n'};
   private static final byte[] END = {'\n', '\n'};
 
-  /** Begins the answer. */
+  /**
+   * Writes the response head and returns the encoder.
+   */
   static Outlet.Form open(ChannelHandlerContext context) {
     HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     head.headers()
@@ -31,7 +35,9 @@ final class Events implements Outlet.Form {
     return new Events();
   }
 
-  /** JSON has no line breaks, which would end the event. */
+  /**
+   * The JSON contains no line breaks, which would end the event.
+   */
   @Override
   public ByteBufHolder say(String event, String id, byte[] json) {
     String fields =

@@ -38,23 +38,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one request after the other, has it answered, and sends the answer. There is one of these
- * for each connection of HTTP/1.1, and for each stream of HTTP/2, which has a single request. On
- * the event loop only.
+ * Reads requests one at a time, dispatches each, and sends the response. There is one instance per HTTP/1.1 connection, and one per HTTP/2 stream, which has a single request. Confined to the event loop.
  */
 final class Exchanges extends ChannelInboundHandlerAdapter {
 
-  /** Less than clients usually wait. */
+  /**
+   * Shorter than the usual timeout of clients.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(12);
 
-  /** So long a connection that ends stays open for a client that may still be sending, at most. */
+  /**
+   * The maximum time that a closing connection stays open for a client that may still be sending.
+   */
   private static final Duration LAST_BYTES = Duration.ofSeconds(5);
 
   private final HttpNode node;
   private final Reception reception;
   private final HttpConnection connection;
 
-  /** What a client sent before the answer to its last request. */
+  /**
+   * The pipelined input that arrived before the response to the previous request.
+   */
   private final Queue<HttpObject> later = new ArrayDeque<>();
 
   private @Nullable Incoming current;
@@ -83,8 +87,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Whether a client that sends no more may still be there for an answer. One that waits for
-   * messages is taken for gone: it would have them, and nobody else.
+   * Returns whether a half-closed client may still be waiting for a response. A half-closed long poll counts as disconnected, or it would lease messages that no one reads.
    */
   private boolean isAnswerDue() {
     Incoming incoming = current;
@@ -109,7 +112,9 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     return current != null && current.isComplete();
   }
 
-  /** A request waits until the one before it is answered, and the client has taken the answer. */
+  /**
+   * A request waits until the previous one has been answered and the connection is writable.
+   */
   private boolean hasToWait(ChannelHandlerContext context, HttpObject next) {
     return isAnswering() || (next instanceof HttpRequest && !context.channel().isWritable());
   }
@@ -150,7 +155,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     try {
       incoming.accept(reception.receive(head, connection, context.channel()::isActive));
     } catch (RuntimeException e) {
-      // Top of a request: whatever is wrong with it, it is answered.
+      // Top-level handler: every failure must result in a response.
       incoming.refuse(e);
     }
     if (HttpUtil.is100ContinueExpected(head)) {
@@ -221,7 +226,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
       @Nullable Answer given,
       @Nullable Throwable failure) {
     if (current != incoming) {
-      // The client is gone, or was told that it takes too long.
+      // The client has disconnected, or was already sent a timeout response.
       if (given != null) {
         given.lost();
       }
@@ -243,7 +248,9 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
         node.context().time().nowMs());
   }
 
-  /** An answer that goes on, until somebody has enough. */
+  /**
+   * Starts a streaming response (SSE or WebSocket), which either side may close.
+   */
   private void begin(
       ChannelHandlerContext context, Incoming incoming, Answer answer, Outlet.Source source) {
     Outlet.Form form;
@@ -308,7 +315,7 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     if (context.channel() instanceof Http2StreamChannel) {
       if (!complete) {
         leaving = true;
-        // At once it would overtake the answer.
+        // An immediate reset would overtake the response.
         var _ = written.addListener(_ -> resetStream(context));
       }
     } else if (!stays) {
@@ -318,12 +325,16 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Tells the client to send no more of a request that is answered. */
+  /**
+   * Tells the client to stop sending a request that has already been answered.
+   */
   private static void resetStream(ChannelHandlerContext context) {
     var _ = context.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
   }
 
-  /** Whether there may be requests after this one. */
+  /**
+   * Returns whether the connection can serve further requests.
+   */
   private boolean staysOpen(ChannelHandlerContext context, Incoming incoming) {
     boolean isLast = later.isEmpty() && ConnectionEnd.isHalfClosed(context);
     return !isLast
@@ -363,7 +374,9 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     node.traffic().requests().ended();
   }
 
-  /** Ends the connection behind the last answer. */
+  /**
+   * Closes the connection after the last response.
+   */
   private void leave(ChannelHandlerContext context) {
     if (!leaving && context.channel().isActive()) {
       leaving = true;
@@ -414,7 +427,9 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     context.fireChannelReadComplete();
   }
 
-  /** A request that has begun has to end. */
+  /**
+   * Starts the request timeout if a request is only partially received.
+   */
   private void expectTheRest(ChannelHandlerContext context) {
     Incoming incoming = current;
     if (incoming != null && !incoming.isComplete() && deadline == null) {
@@ -436,7 +451,9 @@ final class Exchanges extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** After this time, the reason is all that the client gets, unless it was refused before. */
+  /**
+   * Fails the request with the given error after the timeout, unless the request was already rejected for another reason.
+   */
   private void await(
       ChannelHandlerContext context, Incoming incoming, Duration time, Supplier<Exception> reason) {
     deadline =

@@ -10,13 +10,12 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Who makes a request, and waits for its answer.
- *
- * @param remoteAddress the peer
- * @param clientDescription what it is written with, for operators
- * @param caller the user that logged in; empty where nobody is asked
- * @param services what this caller may do
- * @param open false once nobody waits for the answer any more
+ * The client that makes a request and waits for the response.
+ * @param remoteAddress the client's address
+ * @param clientDescription the client software, for operators
+ * @param caller the authenticated user; empty if authentication is disabled
+ * @param services the broker services, restricted to this caller's permissions
+ * @param open false once the client no longer waits for the response
  */
 record HttpCaller(
     InetSocketAddress remoteAddress,
@@ -31,7 +30,9 @@ record HttpCaller(
     return "http-" + remoteAddress.getAddress().getHostAddress() + ":" + remoteAddress.getPort();
   }
 
-  /** Who decides, for audit records: the user where one is asked for, and the address. */
+  /**
+   * Returns the identity for audit records: the user, if authenticated, and the address.
+   */
   String identity() {
     String address = "http@" + remoteAddress.getAddress().getHostAddress();
     return caller
@@ -41,7 +42,9 @@ record HttpCaller(
         .orElse(address);
   }
 
-  /** The same, waiting only as long as this says. */
+  /**
+   * Returns a copy that is open only while the given condition also holds.
+   */
   HttpCaller whileOpen(BooleanSupplier further) {
     return new HttpCaller(
         remoteAddress,
@@ -56,7 +59,9 @@ record HttpCaller(
     return open.getAsBoolean();
   }
 
-  /** Producers ask by themselves what is open. */
+  /**
+   * Pushes nothing, because HTTP producers poll for their undecided transactions.
+   */
   @Override
   public boolean push(ServerPush push) {
     return false;

@@ -11,7 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of an open connection, whichever version of HTTP it speaks. Thread-safe. */
+/**
+ * The state of an open connection, for any HTTP version. Thread-safe.
+ */
 final class HttpConnection {
 
   private static final AttributeKey<HttpConnection> KEY =
@@ -23,7 +25,9 @@ final class HttpConnection {
   private volatile long quietSinceNanos;
   private volatile @Nullable Login login;
 
-  /** Who logged in last, and by which header. */
+  /**
+   * The last authenticated user, and the header that authenticated the user.
+   */
   private record Login(String header, Principal user) {}
 
   private HttpConnection(InetSocketAddress remoteAddress, long nowNanos) {
@@ -31,7 +35,9 @@ final class HttpConnection {
     this.quietSinceNanos = nowNanos;
   }
 
-  /** Begins to know one. */
+  /**
+   * Creates the state for a new channel.
+   */
   static HttpConnection open(Channel channel, long nowNanos) {
     HttpConnection connection =
         new HttpConnection((InetSocketAddress) channel.remoteAddress(), nowNanos);
@@ -47,7 +53,9 @@ final class HttpConnection {
     return remoteAddress;
   }
 
-  /** Answers that the client has not taken. */
+  /**
+   * Returns the response bytes that the client has not read yet.
+   */
   long unsentBytes() {
     return unsentBytes.get();
   }
@@ -65,19 +73,25 @@ final class HttpConnection {
     requests.decrementAndGet();
   }
 
-  /** Whether there was no request for so long, and no answer is on its way. */
+  /**
+   * Returns whether there has been no request for the given time and no response is pending.
+   */
   boolean isIdle(long nowNanos, Duration time) {
     return requests.get() == 0
         && unsentBytes.get() == 0
         && nowNanos - quietSinceNanos >= time.toNanos();
   }
 
-  /** Whether somebody logged in. */
+  /**
+   * Returns whether a user has authenticated on this connection.
+   */
   boolean isKnown() {
     return login != null;
   }
 
-  /** The user who says the same as before, if he may still log in with it. */
+  /**
+   * Returns the last authenticated user, if the header is unchanged and the credentials are still valid.
+   */
   Optional<Principal> known(String header, Authority authority) {
     Login last = login;
     return last == null || !last.header().equals(header)

@@ -8,7 +8,9 @@ import io.escrowmq.spi.protocol.ServerPlan;
 import java.util.Map;
 import java.util.Optional;
 
-/** As {@link LaterListeners}; browsers may use the names that they may use for operators' pages. */
+/**
+ * Like {@link LaterListeners}. By default, browsers may use the same host names as for the operator console.
+ */
 final class HttpListeners implements ListenerRules {
 
   private static final LaterListeners LATER = new LaterListeners(HttpProtocolProvider.ID);
@@ -24,8 +26,7 @@ final class HttpListeners implements ListenerRules {
   public Optional<String> notice(ServerPlan plan) {
     return LATER.lacksPort(plan)
         ? Optional.of(
-            "HTTP is off: this server is several brokers to its clients; set escrowmq.http.port to"
-                + " serve applications over HTTP too")
+            "HTTP is off: this server appears to its clients as several brokers; set" + " escrowmq.http.port to serve applications over HTTP too")
         : Optional.empty();
   }
 }

@@ -10,9 +10,8 @@ import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 
 /**
- * What all connections share.
- *
- * @param requests memory for their bodies
+ * The state that all connections share.
+ * @param requests the memory for request bodies
  * @param blocking starts a virtual thread for each task
  */
 record HttpNode(
@@ -26,9 +25,8 @@ record HttpNode(
   private static final int LONGEST_REASON = 200;
 
   /**
-   * A client has sent what nobody can read.
-   *
-   * @return what is wrong with it, in one line
+   * Counts and logs malformed input from a client.
+   * @return a one-line description of the error
    */
   String malformed(SocketAddress peer, Throwable cause) {
     String why = ForeignText.inOneLine("" + cause.getMessage());

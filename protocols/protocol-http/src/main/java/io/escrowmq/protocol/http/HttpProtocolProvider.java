@@ -13,15 +13,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves applications that send and consume with HTTP/1.1 or HTTP/2. Settings are described at
- * {@link HttpSettings}. Thread-safe.
+ * Provides sending and consuming over HTTP/1.1 and HTTP/2. The settings are described in {@link HttpSettings}. Thread-safe.
  */
 public final class HttpProtocolProvider implements LaterProvider {
 
-  /** Name of the protocol. */
+  /**
+   * The name of the protocol.
+   */
   static final String ID = "http";
 
-  /** The same for all listeners of the process. */
+  /**
+   * Shared by all listeners of the process.
+   */
   private final FrameMemory requests = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */

@@ -4,7 +4,9 @@ import io.escrowmq.protocol.http.Route.Handler;
 import io.escrowmq.protocol.http.Route.Kind;
 import java.util.List;
 
-/** What this port answers; {@code docs/http.md} describes it. Stateless. */
+/**
+ * Defines the routes of this port, which {@code docs/http.md} describes. Stateless.
+ */
 final class HttpRoutes {
 
   private static final String GET = "GET";
@@ -42,7 +44,9 @@ final class HttpRoutes {
                 POST, API + "checks/{group}/{handle}", Kind.BESIDE, transactions::answerCheck)));
   }
 
-  /** A word about messages that a consumer has. */
+  /**
+   * Returns the route for an action on leased messages.
+   */
   private static Route about(Handler handler, String word) {
     return Route.of(POST, API + "groups/{group}/" + word, Kind.BESIDE, handler);
   }

@@ -17,10 +17,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listener of this protocol and its connections. Thread-safe. */
+/**
+ * The HTTP listener and its connections. Thread-safe.
+ */
 final class HttpServer implements ProtocolServer {
 
-  /** The REST API, which is for operators, is called {@code http} already. */
+  /**
+   * The role of this listener; {@code http} is already used by the operators' REST API.
+   */
   static final String ROLE = "httpMessages";
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -86,14 +90,17 @@ final class HttpServer implements ProtocolServer {
 
   private void connect(Channel channel, Pipelines pipelines) {
     if (Epoll.isAvailable()) {
-      // A consumer that has lost its power says nothing: else messages would go on to it.
+      // A consumer that loses power sends nothing; without this timeout, messages would keep being
+      // pushed to it.
       int idleMs = (int) Math.min(Integer.MAX_VALUE, node.settings().limits().idle().toMillis());
       channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, idleMs);
     }
     pipelines.initChannel(channel);
   }
 
-  /** Closes connections that do nothing, or whose clients take nothing. */
+  /**
+   * Closes idle and stalled connections, and returns the credits of expired leases.
+   */
   private void look() {
     pushing.look();
     long now = node.context().time().nanos();

@@ -9,10 +9,14 @@ import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.List;
 
-/** What an operator set for this protocol. */
+/**
+ * The operator's settings for HTTP.
+ */
 record HttpSettings(PortSettings port, Limits limits) {
 
-  /** What every key begins with, without the dot. */
+  /**
+   * The prefix of every key, without the trailing dot.
+   */
   static final String PREFIX = "escrowmq.http";
 
   private static final int MOST = 1_000_000;
@@ -23,49 +27,43 @@ record HttpSettings(PortSettings port, Limits limits) {
       StorageOption.port(
           "port",
           8082,
-          "Port for applications that speak HTTP; 0 picks a free one. If it is not set and another"
-              + " program has 8082, the server starts without HTTP and says so. If it is not set"
-              + " and `remoting.port` is 0, it is a free one. With `cluster.more-broker-names` or"
-              + " `cluster.shards` HTTP is off until it is set; then each broker has the next"
-              + " port.");
+          "Port for HTTP applications; 0 picks a free one. If it is not set and another" + " program uses 8082, the server starts without HTTP and logs that. If it is not" + " set and `remoting.port` is 0, a free port is used. With" + " `cluster.more-broker-names` or `cluster.shards`, HTTP is off until it is set;" + " each broker then uses the next port.");
 
   private static final StorageOption REQUEST =
       StorageOption.size(
-          "max-request-size", 25L << 20, "Longest body of a request; a longer one is refused.");
+          "max-request-size", 25L << 20, "Maximum size of a request body; a larger one is refused.");
 
   private static final StorageOption UNFINISHED =
       StorageOption.size(
               "max-unfinished-size",
-              "Memory for requests from their first byte to their answer, of all connections"
-                  + " together; those without room are refused as overload.")
+              "Memory for requests from their first byte to their response, across all" + " connections; a request that does not fit is refused as overload.")
           .ifUnset(MEMORY);
 
   private static final StorageOption UNSENT =
       StorageOption.size(
               "max-unsent-size",
-              "Memory for unsent answers of all connections together; beyond it consumers are"
-                  + " refused, and connections whose clients take nothing are closed.")
+              "Memory for unsent responses, across all connections; beyond it, consumers" + " are refused, and connections whose clients do not read are closed.")
           .ifUnset(MEMORY);
 
   private static final StorageOption REQUEST_TIMEOUT =
       StorageOption.duration(
           "request-timeout",
           Duration.ofSeconds(30),
-          "A request whose body is not complete so long after it began is refused.");
+          "A request whose body is incomplete this long after it began is refused.");
 
   private static final StorageOption IDLE =
       StorageOption.duration(
           "idle-timeout",
           Duration.ofMinutes(2),
-          "A connection without a request for so long is closed, and one whose client takes"
-              + " nothing of an answer.");
+          "A connection is closed after this long without a request, or without its client" + " reading any of a response.");
 
-  /** All of them, in the order of the manual. */
+  /**
+   * All options, in the order of the manual.
+   */
   static final List<StorageOption> OPTIONS =
       PortSettings.options(
           PORT,
-          "Names, separated by commas, by which clients may call the server where nobody logs"
-              + " in, and whose pages may ask; `*.name` is every name below it.",
+          "Comma-separated host names by which clients may address the server when" + " authentication is off, and whose web pages may send requests; `*.name` matches" + " every subdomain.",
           REQUEST,
           UNFINISHED,
           UNSENT,
@@ -73,13 +71,12 @@ record HttpSettings(PortSettings port, Limits limits) {
           IDLE);
 
   /**
-   * Bounds per server and connection.
-   *
-   * @param requestBytes longest body
-   * @param unfinishedBytes memory for requests, of all connections
-   * @param unsentBytes memory for answers, of all connections
-   * @param request time for a body to arrive
-   * @param idle time without a request
+   * The limits per server and per connection.
+   * @param requestBytes the maximum size of a body
+   * @param unfinishedBytes the memory for the requests of all connections
+   * @param unsentBytes the memory for the responses of all connections
+   * @param request the timeout for receiving a body
+   * @param idle the idle timeout
    */
   record Limits(
       int connections,

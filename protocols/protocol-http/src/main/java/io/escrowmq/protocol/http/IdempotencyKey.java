@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The header by which a client says that it may have sent the same before (source: IETF draft "The
- * Idempotency-Key HTTP Header Field"). Stateless.
+ * Parses the header with which a client marks a request as a possible retry (source: IETF draft "The Idempotency-Key HTTP Header Field"). Stateless.
  */
 final class IdempotencyKey {
 
@@ -41,7 +40,9 @@ final class IdempotencyKey {
     return Optional.of(SendKey.of(plain(text)));
   }
 
-  /** The draft wants quotation marks, and a backslash before those inside; most clients do not. */
+  /**
+   * The draft requires a quoted string with backslash escapes, but most clients send the key unquoted.
+   */
   private static String plain(String text) {
     boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
     return quoted ? text.substring(1, text.length() - 1).replaceAll("\\\\(.)", "$1") : text;

@@ -10,13 +10,13 @@ import io.netty.handler.codec.http.HttpUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request from its first line to its answer. If it is refused, what still comes of it is dropped,
- * up to a limit: so the client hears the reason, and can go on with its connection. For the event
- * loop.
+ * The state of a request from its first line to its response. The rest of a rejected request is read and discarded, up to a limit, so that the client receives the reason and can reuse its connection. Confined to the event loop.
  */
 final class Incoming {
 
-  /** Who sends more than this to be refused is cut off. */
+  /**
+   * A client that sends more than this after a rejection is disconnected.
+   */
   private static final int MOST_DROPPED_BYTES = 8 << 20;
 
   private static final int FIRST_BYTES = 256;
@@ -36,18 +36,24 @@ final class Incoming {
     this.mostBytes = mostBytes;
   }
 
-  /** Somebody wants it. */
+  /**
+   * Records that the request was routed.
+   */
   void accept(Request accepted) {
     this.request = accepted;
   }
 
-  /** Nobody wants it, for this reason. */
+  /**
+   * Records that the request is rejected for the given reason.
+   */
   void refuse(Throwable reason) {
     refusal = reason;
     free();
   }
 
-  /** Takes a further part of the body. */
+  /**
+   * Appends a part of the body.
+   */
   void add(ByteBuf part, ByteBufAllocator allocator) {
     int more = part.readableBytes();
     if (refusal != null) {
@@ -59,8 +65,8 @@ final class Incoming {
           new Refusal(
                   429,
                   "OVERLOADED",
-                  "There is no memory for the request: too much of others is on its way",
-                  "Try again. If it lasts, raise "
+                  "There is no memory for the request: too many other requests are in flight",
+                  "Try again. If this persists, raise "
                       + HttpSettings.PREFIX
                       + ".max-unfinished-size and the server's memory.")
               .with("Retry-After", "1"));
@@ -72,7 +78,9 @@ final class Incoming {
     }
   }
 
-  /** All of it has arrived. */
+  /**
+   * Records that the whole request has arrived.
+   */
   void complete() {
     complete = true;
   }
@@ -81,37 +89,45 @@ final class Incoming {
     return complete;
   }
 
-  /** Whether it is to be answered although it goes on. */
+  /**
+   * Returns whether a rejected request must be answered without waiting for the rest of its body.
+   */
   boolean isHopeless() {
     return refusal != null && droppedBytes > MOST_DROPPED_BYTES;
   }
 
   /**
-   * Whether a client that asks before it sends the body is told of the refusal instead. Alibaba's
-   * SDK for Java always asks, and now and then reports only the end of the connection that follows
-   * such an answer: it may send a short body, and hears the reason after that.
+   * Returns whether a client that expects 100 Continue is sent the rejection instead. Alibaba's Java SDK always expects it, and sometimes reports only the connection close that follows such a response, so that SDK may send a short body and receives the rejection afterwards.
    */
   boolean isRefusedAtOnce() {
     return refusal != null
         && (!AlibabaRoutes.isFor(head) || HttpUtil.getContentLength(head, 0L) > MOST_DROPPED_BYTES);
   }
 
-  /** Why it is refused; null if it is not. */
+  /**
+   * Returns the reason for the rejection, or null.
+   */
   @Nullable Throwable refusal() {
     return refusal;
   }
 
-  /** What it is; null if it is refused. */
+  /**
+   * Returns the routed request; null if it was rejected before routing.
+   */
   @Nullable Request request() {
     return request;
   }
 
-  /** Whether its answer may take as long as no message comes. */
+  /**
+   * Returns whether the request waits for messages, so that the response timeout does not apply.
+   */
   boolean isForMessages() {
     return request != null && request.route().kind() == Route.Kind.WAITING;
   }
 
-  /** Its body, for somebody who releases it. */
+  /**
+   * Returns the body; the caller must release it.
+   */
   ByteBuf takeBody() {
     ByteBuf taken = body;
     body = Unpooled.EMPTY_BUFFER;
@@ -122,17 +138,23 @@ final class Incoming {
     return head;
   }
 
-  /** Whether the answer has more than headers. */
+  /**
+   * Returns whether the response includes a body.
+   */
   boolean wantsBody() {
     return !HttpMethod.HEAD.equals(head.method());
   }
 
-  /** Whether the client wants to send another one on the same connection, and it can be found. */
+  /**
+   * Returns whether the client wants to reuse the connection, and the start of the next request can be determined.
+   */
   boolean keepsAlive() {
     return HttpUtil.isKeepAlive(head) && Reception.hasKnownLength(head);
   }
 
-  /** Its memory is not needed any more. */
+  /**
+   * Releases the request's memory.
+   */
   void free() {
     takeBody().release();
     memory.free();

@@ -9,7 +9,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.ObjectReader;
 
-/** JSON in requests and answers. Stateless. */
+/**
+ * Reads and writes the JSON of requests and responses. Stateless.
+ */
 final class Json {
 
   private static final ObjectReader STRICT =

@@ -18,8 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hears what nobody before it has dealt with, and closes connections that are broken. What HTTP/2
- * has an error code for is left to its codec, which closes them after it has sent that.
+ * Handles everything that no earlier handler has consumed, and closes broken connections. Errors with an HTTP/2 error code are left to the codec, which sends the code and then closes the connection.
  */
 @ChannelHandler.Sharable
 final class LastHandler extends ChannelInboundHandlerAdapter {
@@ -32,13 +31,17 @@ final class LastHandler extends ChannelInboundHandlerAdapter {
     this.node = node;
   }
 
-  /** Such as the settings of HTTP/2, which its codec has followed already. */
+  /**
+   * Discards messages such as HTTP/2 settings, which the codec has already applied.
+   */
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ReferenceCountUtil.release(message);
   }
 
-  /** Such as the end of a handshake, or of a stream. */
+  /**
+   * Discards events such as the end of a handshake or of a stream.
+   */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     ReferenceCountUtil.release(event);
@@ -60,7 +63,7 @@ final class LastHandler extends ChannelInboundHandlerAdapter {
       default -> LOG.error("Connection from {} closed after an error", peer, reason);
     }
     if (unreadable && context.channel() instanceof Http2StreamChannel) {
-      // One request is malformed; the others on the connection go on.
+      // Only this request is malformed; the other streams of the connection continue.
       var _ = context.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.PROTOCOL_ERROR));
     } else if (!(reason instanceof Http2Exception)) {
       var _ = context.close();

@@ -12,15 +12,7 @@ import io.netty.handler.logging.LogLevel;
 import io.netty.util.internal.PlatformDependent;
 
 /**
- * Refuses headers on a stream of HTTP/2 that the client has ended or skipped, as RFC 9113 asks in
- * sections 5.1 and 5.1.1. Stateless.
- *
- * <p>Netty forgets closed streams. It cannot tell a request that uses an old number from trailers
- * that crossed our reset, and lets the connection live in both cases. The headers tell them apart:
- * only a request has a method.
- *
- * <p>This is a logger that logs nothing, because no other hook sees headers before the codec judges
- * them. A frame reader of our own would cost the limits on floods that the codec's builder adds.
+ * Rejects headers on an HTTP/2 stream that the client has ended or skipped, as RFC 9113 requires in sections 5.1 and 5.1.1. Stateless. <p>Netty does not track closed streams. It cannot distinguish a request that reuses an old stream id from trailers that crossed the server's reset, and keeps the connection open in both cases. The headers distinguish them: only a request has a method. <p>This is implemented as a frame logger that logs nothing, because no other hook sees headers before the codec validates them. A custom frame reader would lose the flood protection that the codec's builder adds.
  */
 final class LateHeaders extends Http2FrameLogger {
 
@@ -59,7 +51,7 @@ final class LateHeaders extends Http2FrameLogger {
       try {
         check(((Http2ConnectionHandler) context.handler()).connection(), streamId, headers);
       } catch (Http2Exception e) {
-        // The frame reader expects it unwrapped: after any other exception it reads no more.
+        // The frame reader expects this exception unwrapped, and stops reading after any other.
         PlatformDependent.throwException(e);
       }
     }
@@ -77,7 +69,8 @@ final class LateHeaders extends Http2FrameLogger {
             connection.remote().lastStreamCreated());
       }
     } else if (stream.state() == Http2Stream.State.HALF_CLOSED_REMOTE && !stream.isResetSent()) {
-      // Netty would take them for a second block of trailers, which has another error code.
+      // Netty would treat the headers as a second block of trailers, which has a different error
+      // code.
       throw Http2Exception.streamError(
           streamId, Http2Error.STREAM_CLOSED, "headers after the end of stream %d", streamId);
     }

@@ -10,8 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An answer that goes on: the way to a consumer to whom messages are pushed. Something is written
- * every now and then, which keeps proxies from closing the connection. Thread-safe.
+ * A streaming response, through which messages are pushed to a consumer. A periodic heartbeat keeps proxies from closing the connection. Thread-safe.
  */
 final class Outlet {
 
@@ -24,46 +23,60 @@ final class Outlet {
   private final Runnable ended;
   private final Future<?> pulse;
 
-  /** How it is written. */
+  /**
+   * The wire format of the stream.
+   */
   interface Form {
 
     /**
-     * Something for the consumer.
-     *
-     * @param event what it is; empty for a message
-     * @param id of the message, or empty
+     * Encodes an event for the consumer.
+     * @param event the event type; empty for a message
+     * @param id the id of the message, or empty
      */
     ByteBufHolder say(String event, String id, byte[] json);
 
-    /** Nothing. */
+    /**
+     * Encodes a heartbeat.
+     */
     ByteBufHolder pulse();
 
-    /** That there is no more. */
+    /**
+     * Encodes the end of the stream.
+     */
     ByteBufHolder end();
   }
 
-  /** Who has something to say. */
+  /**
+   * The producer of a stream's events.
+   */
   @FunctionalInterface
   interface Source {
 
-    /** Begins to say it, without blocking. */
+    /**
+     * Starts producing events, without blocking.
+     */
     Push begin(Outlet outlet);
   }
 
-  /** What a source does for one consumer. */
+  /**
+   * The running subscription of one consumer.
+   */
   interface Push {
 
-    /** The consumer has said something on the same connection. Blocks until it is answered. */
+    /**
+     * Handles a command that the consumer sent on the same connection. Blocks until the command is answered.
+     */
     void hear(byte[] json);
 
-    /** The consumer is gone. May block. */
+    /**
+     * Called when the consumer has disconnected. May block.
+     */
     void close();
   }
 
   /**
-   * Begins. On the event loop.
-   *
-   * @param ended is called there when the last thing is written
+   * Starts the stream. Call on the event loop.
+   * @param ended called on the event loop once the end of the stream is written
    */
   Outlet(
       ChannelHandlerContext context,
@@ -91,12 +104,16 @@ final class Outlet {
     say("", message.receipt(), Json.write(message));
   }
 
-  /** Answers what the consumer has said. */
+  /**
+   * Sends the response to a command of the consumer.
+   */
   void answer(Answer answer) {
     say("answer", "", answer.json());
   }
 
-  /** Says why there is no more. */
+  /**
+   * Sends an error and ends the stream.
+   */
   void fail(Problem reason) {
     say("problem", "", Json.write(reason));
     end();
@@ -120,7 +137,9 @@ final class Outlet {
             });
   }
 
-  /** There is no more. */
+  /**
+   * Ends the stream.
+   */
   void end() {
     context
         .executor()
@@ -132,7 +151,9 @@ final class Outlet {
         });
   }
 
-  /** The client is gone. On the event loop. */
+  /**
+   * Stops the heartbeat of a disconnected client. Call on the event loop.
+   */
   void stop() {
     boolean _ = pulse.cancel(false);
   }

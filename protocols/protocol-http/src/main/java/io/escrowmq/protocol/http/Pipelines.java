@@ -24,7 +24,9 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import org.jspecify.annotations.Nullable;
 
-/** What a connection goes through, until its requests are the same in both versions of HTTP. */
+/**
+ * Builds the pipeline of a connection, which presents the requests of both HTTP versions in the same form.
+ */
 @ChannelHandler.Sharable
 final class Pipelines extends ChannelInitializer<Channel> {
 
@@ -32,12 +34,16 @@ final class Pipelines extends ChannelInitializer<Channel> {
   private static final int PIECE_BYTES = 64 * 1024;
   private static final int MOST_STREAMS = 100;
 
-  /** The limit holds once the client has confirmed it, which is up to the client. */
+  /**
+   * The normal stream limit applies only once the client has acknowledged it, which the client may delay.
+   */
   private static final int MOST_UNCONFIRMED_STREAMS = 1_000;
 
   private static final int WINDOW_BYTES = 1024 * 1024;
 
-  /** A client resets a request when it gives up waiting; one that does little else is cut off. */
+  /**
+   * A client resets a request when it times out; a client that resets excessively is disconnected.
+   */
   private static final int MOST_RESETS = 1_000;
 
   private static final int RESETS_WINDOW_SECONDS = 30;
@@ -57,7 +63,9 @@ final class Pipelines extends ChannelInitializer<Channel> {
     this.last = new LastHandler(node);
   }
 
-  /** Encryption for both versions: clients choose. */
+  /**
+   * Configures TLS for both HTTP versions; the client chooses through ALPN.
+   */
   static SslContextBuilder tls(SslContextBuilder builder) {
     return builder
         .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
@@ -86,7 +94,9 @@ final class Pipelines extends ChannelInitializer<Channel> {
         .addLast(LAST, last);
   }
 
-  /** One connection. */
+  /**
+   * Adds the version-specific handlers of one connection.
+   */
   private final class Served implements VersionDetector.Versions {
 
     private final HttpConnection connection;
@@ -102,8 +112,8 @@ final class Pipelines extends ChannelInitializer<Channel> {
               .setMaxInitialLineLength(MOST_HEADER_BYTES)
               .setMaxHeaderSize(MOST_HEADER_BYTES)
               .setMaxChunkSize(PIECE_BYTES);
-      // Netty's codec of both takes "100 Continue" for the answer to a request, and drops the body
-      // of the next one if there is a HEAD behind it.
+      // Netty's combined codec mistakes "100 Continue" for the final response to a request, and
+      // drops the body of the next response if a HEAD request follows.
       pipeline
           .addBefore(LAST, "http-requests", new HttpRequestDecoder(limits))
           .addBefore(LAST, "http-answers", new HttpResponseEncoder());
@@ -118,9 +128,10 @@ final class Pipelines extends ChannelInitializer<Channel> {
                   new Http2Settings()
                       .maxConcurrentStreams(MOST_STREAMS)
                       .initialWindowSize(WINDOW_BYTES)
-                      // The address is one of them here.
+                      // In HTTP/2 the request target counts as a header.
                       .maxHeaderListSize(2 * MOST_HEADER_BYTES))
-              // Or some requests would be taken for the end of another one, and never answered.
+              // Otherwise some requests would be mistaken for the end of another request, and never
+              // answered.
               .validateRequiredPseudoHeaders(true)
               .frameLogger(new LateHeaders())
               .decoderEnforceMaxRstFramesPerWindow(MOST_RESETS, RESETS_WINDOW_SECONDS)
@@ -132,7 +143,9 @@ final class Pipelines extends ChannelInitializer<Channel> {
     }
   }
 
-  /** A request of HTTP/2. */
+  /**
+   * Builds the pipeline of one HTTP/2 stream.
+   */
   @ChannelHandler.Sharable
   private final class Stream extends ChannelInitializer<Channel> {
 

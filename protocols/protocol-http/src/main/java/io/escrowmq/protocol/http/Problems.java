@@ -15,7 +15,9 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How requests fail: problem+json (RFC 9457) with {@code code} and {@code hint}. Stateless. */
+/**
+ * Converts failures to problem+json responses (RFC 9457) with {@code code} and {@code hint}. Stateless.
+ */
 final class Problems {
 
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
@@ -25,7 +27,9 @@ final class Problems {
 
   private Problems() {}
 
-  /** What the client is told. */
+  /**
+   * The error that is sent to the client.
+   */
   record Problem(int status, String code, String detail, String hint) {}
 
   static Answer answer(Throwable failure) {
@@ -35,15 +39,16 @@ final class Problems {
   }
 
   /**
-   * The same in the form that clients of the route read.
-   *
+   * Returns the error response in the format that clients of the route expect.
    * @param nowMs milliseconds since the epoch
    */
   static Answer answer(Throwable failure, HttpRequest head, long nowMs) {
     return AlibabaRoutes.isFor(head) ? AlibabaAnswers.refusal(of(failure), nowMs) : answer(failure);
   }
 
-  /** Why something failed, for an answer that says more. */
+  /**
+   * Describes a failure, for embedding in a larger response.
+   */
   static Problem of(Throwable failure) {
     return switch (cause(failure)) {
       case HttpProblemException it ->
@@ -90,7 +95,9 @@ final class Problems {
     return cause;
   }
 
-  /** It may quote what a client wrote, half characters included, which JSON cannot have. */
+  /**
+   * The message may quote client input with unpaired surrogates, which JSON cannot contain.
+   */
   private static String text(Throwable failure) {
     String text = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
     return new String(text.getBytes(UTF_8), UTF_8);

@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Consumers to whom messages are pushed, as far as they have room. Thread-safe. */
+/**
+ * The routes that push messages to consumers, within each consumer's credits. Thread-safe.
+ */
 final class Pushing {
 
   static final int MOST_CREDITS = 1_000;
@@ -33,17 +35,23 @@ final class Pushing {
     this.words = new Words(receipts);
   }
 
-  /** Where consumers say what became of messages; it makes room for others. */
+  /**
+   * Returns the routes that settle messages, which also return credits to push consumers.
+   */
   Receipts receipts() {
     return receipts;
   }
 
-  /** Messages as events. */
+  /**
+   * Pushes messages as server-sent events.
+   */
   CompletionStage<Answer> events(Request request, ByteBuffer body) {
     return source(request).thenApply(Answer::events);
   }
 
-  /** Messages as frames, and what becomes of them on the same connection. */
+  /**
+   * Pushes messages as WebSocket frames, and accepts acknowledgements on the same connection.
+   */
   CompletionStage<Answer> socket(Request request, ByteBuffer body) {
     return source(request).thenApply(Answer::socket);
   }
@@ -62,7 +70,7 @@ final class Pushing {
             false,
             Duration.ofMillis(
                 query.number("leaseMs", Receiving.USUAL_LEASE_MS, 1, Receiving.MOST_LEASE_MS)));
-    // An answer that has begun has its status: what is wrong with the wish has to be known before.
+    // The status cannot change once the stream has started, so the subscription is validated first.
     return request
         .caller()
         .services()
@@ -97,17 +105,23 @@ final class Pushing {
         "");
   }
 
-  /** Makes room where the time for messages is over. To be called every now and then. */
+  /**
+   * Returns the credits of expired leases. Call periodically.
+   */
   void look() {
     credits.look();
   }
 
-  /** Tells everybody that there is no more. */
+  /**
+   * Ends all streams.
+   */
   void end() {
     streams.forEach(stream -> stream.outlet.end());
   }
 
-  /** One consumer. */
+  /**
+   * The stream of one consumer.
+   */
   private final class Stream implements PushSubscription.Listener, Credits.Consumer, Outlet.Push {
 
     private final Request request;

@@ -16,12 +16,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The parameters of a request, behind its question mark. What is not properly written is refused: a
- * name or a value must not arrive as another one. Immutable.
+ * The query parameters of a request. Malformed encodings are rejected, so that no name or value is silently altered. Immutable.
  */
 final class Query {
 
-  /** A request that needs more sends JSON. */
+  /**
+   * A request that needs more parameters must use JSON.
+   */
   private static final int MOST = 256;
 
   private final Map<String, List<String>> values;
@@ -58,9 +59,8 @@ final class Query {
   }
 
   /**
-   * A part of an address as its author meant it.
-   *
-   * @param plusIsBlank as forms and most programs write it behind the question mark
+   * Percent-decodes a part of a URL.
+   * @param plusIsBlank whether a plus sign means a space, as forms and most programs encode query strings
    */
   static String decode(String text, boolean plusIsBlank) {
     byte[] bytes = new byte[text.length()];
@@ -104,7 +104,9 @@ final class Query {
     return values.containsKey(name);
   }
 
-  /** The only value of a parameter. */
+  /**
+   * Returns the value of a parameter that may occur at most once.
+   */
   Optional<String> one(String name) {
     List<String> all = all(name);
     if (all.size() > 1) {
@@ -118,7 +120,9 @@ final class Query {
     return values.getOrDefault(name, List.of());
   }
 
-  /** A whole number within a range, both ends included. */
+  /**
+   * Returns an integer within an inclusive range.
+   */
   long number(String name, long absent, long least, long most) {
     Optional<String> text = one(name);
     if (text.isEmpty()) {
@@ -157,7 +161,9 @@ final class Query {
     return text.equals("true");
   }
 
-  /** The parameters whose names begin so, without that beginning. */
+  /**
+   * Returns the parameters whose names have the prefix, with the prefix removed.
+   */
   Map<String, String> startingWith(String beginning) {
     Map<String, String> found = new TreeMap<>();
     for (String name : values.keySet()) {
@@ -169,16 +175,15 @@ final class Query {
   }
 
   /**
-   * Refuses parameters with other names.
-   *
-   * @param beginning of names that are known, too; empty for none
+   * Rejects parameters with unknown names.
+   * @param beginning a prefix of further allowed names; empty for none
    */
   void refuseOthers(Set<String> known, String beginning) {
     for (String name : values.keySet()) {
       boolean fits = !beginning.isEmpty() && name.startsWith(beginning);
       if (!fits && !known.contains(name)) {
         throw HttpProblemException.invalid(
-            "The request has a parameter '" + name + "' that means nothing here",
+            "The request has a parameter '" + name + "' that is not supported here",
             "There are: "
                 + String.join(", ", new TreeSet<>(known))
                 + (beginning.isEmpty() ? "." : ", " + beginning + "NAME."));

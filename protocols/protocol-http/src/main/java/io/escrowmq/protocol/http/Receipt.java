@@ -5,11 +5,8 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.Optional;
 
 /**
- * Names one delivery of a message, for consumers that give it back as it is: {@code 1}, queue,
- * offset, time and number of the hand-over, hexadecimal, then topic and broker, with dots between
- * them.
- *
- * @param broker that handed the message over
+ * An opaque token that identifies one delivery of a message. The format is {@code 1}, the queue, the offset, and the time and generation of the lease in hexadecimal, then the topic and the broker, separated by dots.
+ * @param broker the broker that delivered the message
  */
 record Receipt(Delivery delivery, String broker) {
 
@@ -30,9 +27,11 @@ record Receipt(Delivery delivery, String broker) {
         broker);
   }
 
-  /** What a consumer means; empty if no server ever made such a receipt. */
+  /**
+   * Parses a receipt; empty if no server could have issued it.
+   */
   static Optional<Receipt> parse(String text) {
-    // A topic has no dot in its name; what a broker is called is not known here.
+    // A topic name contains no dot, but a broker name might.
     String[] parts = text.split("\\.", PARTS);
     if (parts.length != PARTS || !parts[0].equals(VERSION)) {
       return Optional.empty();
@@ -46,7 +45,7 @@ record Receipt(Delivery delivery, String broker) {
                   Long.parseLong(parts[3], HEX),
                   Integer.parseInt(parts[4], HEX)),
               parts[6]);
-      // The parsers also take numbers with a sign, which no server writes.
+      // The parsers also accept signed numbers, which no server writes.
       return receipt.text().equals(text) ? Optional.of(receipt) : Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.empty();

@@ -19,7 +19,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What consumers say about messages that they have. */
+/**
+ * The routes with which consumers acknowledge, retry, extend or dead-letter leased messages.
+ */
 final class Receipts {
 
   private static final int MOST = 1_000;
@@ -28,10 +30,9 @@ final class Receipts {
   private static final int CONFLICT = 409;
 
   /**
-   * What became of it.
-   *
-   * @param status absent if everything is done, as the next three
-   * @param outcomes one for each receipt, in their order
+   * The result of a request.
+   * @param status absent if all receipts succeeded, as are the next three fields
+   * @param outcomes one for each receipt, in request order
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Outcomes(
@@ -41,10 +42,14 @@ final class Receipts {
       @Nullable String hint,
       List<Outcome> outcomes) {}
 
-  /** A request about messages of a group. */
+  /**
+   * The receipts of one request, for messages of one group.
+   */
   private record Word(PopServices popping, String group, List<Optional<Delivery>> named) {
 
-    /** Those that were handed over, as far as their receipts can be read. */
+    /**
+     * Returns the deliveries of the receipts that could be parsed.
+     */
     List<Delivery> deliveries() {
       return named.stream().flatMap(Optional::stream).toList();
     }
@@ -63,7 +68,9 @@ final class Receipts {
     return acknowledged(word).thenApply(Receipts::answer);
   }
 
-  /** The same for a client that does not speak JSON: one outcome for each receipt. */
+  /**
+   * Acknowledges messages for a client that does not use JSON, and returns one outcome per receipt.
+   */
   CompletionStage<List<Outcome>> acknowledge(
       HttpCaller caller, String group, List<String> receipts) {
     return acknowledged(word(caller, group, receipts));
@@ -75,7 +82,9 @@ final class Receipts {
         word.popping().ack(word.group(), word.deliveries()).thenApply(it -> outcomes(word, it)));
   }
 
-  /** Keeps the messages for so long from now on; their receipts stay good. */
+  /**
+   * Extends the leases to the given time from now; the receipts stay valid.
+   */
   CompletionStage<Answer> extend(Request request, ByteBuffer body) {
     JsonObject members = Json.readObject(body);
     Word word = word(request, members);
@@ -90,7 +99,9 @@ final class Receipts {
         });
   }
 
-  /** Gives the messages back for another attempt. */
+  /**
+   * Returns the messages to the group for another attempt.
+   */
   CompletionStage<Answer> retry(Request request, ByteBuffer body) {
     JsonObject members = Json.readObject(body);
     Word word = word(request, members);
@@ -112,7 +123,9 @@ final class Receipts {
     return each(word, delivery -> word.popping().leases().giveUp(word.group(), delivery));
   }
 
-  /** Who got the messages by push has room for others. */
+  /**
+   * Returns the credits of the settled messages to their push consumer.
+   */
   private <T> CompletionStage<T> settled(Word word, CompletionStage<T> answer) {
     return answer.thenApply(it -> {
       credits.settled(word.group(), word.deliveries());
@@ -160,14 +173,16 @@ final class Receipts {
                 + "; nothing was done",
             "Send it to where the message came from.");
       }
-      // A receipt that nobody made must not keep the others from being acknowledged.
+      // An invalid receipt must not prevent the others from being acknowledged.
       named.add(receipt.map(Receipt::delivery));
     }
     return new Word(
         caller.services().consuming().popping(), group, Collections.unmodifiableList(named));
   }
 
-  /** One for each receipt, whether it could be read or not. */
+  /**
+   * Returns one outcome for each receipt, including the unparsable ones.
+   */
   private static List<Outcome> outcomes(Word word, List<Outcome> ofDeliveries) {
     Iterator<Outcome> next = ofDeliveries.iterator();
     return word.named().stream().map(it -> it.isPresent() ? next.next() : Outcome.UNKNOWN).toList();
@@ -188,8 +203,7 @@ final class Receipts {
                 + outcomes.size()
                 + " messages were this consumer's; nothing changed for"
                 + " the others",
-            "STALE: its time ended, and it is delivered again. UNKNOWN: the group never got a"
-                + " message with this receipt.",
+            "STALE: the lease has expired, and the message will be redelivered. UNKNOWN:" + " the group never received a message with this receipt.",
             outcomes);
     return done == 0
         ? Answer.json(status, Problems.TYPE, answer, Map.of())

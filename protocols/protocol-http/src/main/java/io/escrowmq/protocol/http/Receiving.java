@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Consumers that ask for messages. While one waits, it holds no thread. Thread-safe. */
+/**
+ * The routes with which consumers poll for messages. A waiting long poll holds no thread. Thread-safe.
+ */
 final class Receiving {
 
   private static final Logger LOG = LoggerFactory.getLogger(Receiving.class);
@@ -62,16 +64,24 @@ final class Receiving {
     this.node = node;
   }
 
-  /** Messages that the consumer has for a time; none if nothing came. */
+  /**
+   * The messages leased to the consumer; empty if none arrived.
+   */
   record Received(List<Delivered> messages) {}
 
-  /** How a consumer is told what there is. */
+  /**
+   * Formats the result of a poll.
+   */
   interface Form {
 
-    /** Nothing came in time. */
+    /**
+     * Returns the response for a poll that timed out without messages.
+     */
     Answer nothing();
 
-    /** Messages that he has for a time; their bytes are valid until this returns. */
+    /**
+     * Returns the response with the leased messages, whose bytes are valid only during this call.
+     */
     Answer found(PopAnswer found, String broker);
   }
 
@@ -80,9 +90,8 @@ final class Receiving {
   }
 
   /**
-   * The same in another form.
-   *
-   * @param wish what the consumer wants, who is as he is given here
+   * Polls for messages and responds in the given format.
+   * @param wish builds the POP request for the caller that is passed to it
    */
   CompletionStage<Answer> receive(
       Request request, Form form, Function<HttpCaller, PopRequest> wish) {
@@ -103,14 +112,16 @@ final class Receiving {
     return answer;
   }
 
-  /** Counts somebody who waits for messages. If the server stops before, he gets none. */
+  /**
+   * Registers a long poll. If the server stops first, the poll completes without messages.
+   */
   void await(CompletableFuture<Answer> answer, Form form) {
     if (node.traffic().value(TrafficMetric.ANSWERS_UNSENT_BYTES)
         > node.settings().limits().unsentBytes()) {
       throw new Refusal(
               429,
               "OVERLOADED",
-              "Clients have yet to read too many answers ("
+              "Too many responses are waiting to be read by clients ("
                   + HttpSettings.PREFIX
                   + ".max-unsent-size)",
               "Try again.")
@@ -125,7 +136,7 @@ final class Receiving {
           node.traffic().add(TrafficMetric.RECEIVES_WAITING, -1);
         });
     if (node.traffic().requests().isClosed()) {
-      // It may have begun to wait after the others were sent away.
+      // The poll may have been registered after the other polls were ended.
       answer.complete(form.nothing());
     }
   }
@@ -161,13 +172,18 @@ final class Receiving {
     return filter.map(text -> new Subscription(topic, type, text, 0));
   }
 
-  /** Who hands messages to whom. */
+  /**
+   * The context of a POP request whose messages are to be delivered.
+   */
   private record Handover(PopServices popping, PopRequest pop, String broker, Form form) {
 
-    /** The consumer did not get them: they are for others at once. Blocks. */
+    /**
+     * Makes messages that the consumer did not receive available to others immediately. Blocks.
+     */
     void takeBack(List<Delivery> deliveries) {
       if (pop.ordered() && !pop.attemptId().isEmpty()) {
-        // It asks again with the same id and gets the same: until then nobody may overtake.
+        // The consumer retries with the same attempt id and gets the same messages; until then no
+        // other consumer may overtake it.
         return;
       }
       var _ =
@@ -176,7 +192,7 @@ final class Receiving {
               .hold(pop.consumerGroup(), deliveries, 0)
               .whenComplete((_, failure) -> {
                 if (failure != null) {
-                  LOG.debug("messages come back when their time is over: {}", failure.toString());
+                  LOG.debug("the messages will be redelivered when their leases expire: {}", failure.toString());
                 }
               });
     }
@@ -200,13 +216,13 @@ final class Receiving {
                 new Refusal(
                         429,
                         "OVERLOADED",
-                        "There is nothing now, and too many consumers wait",
-                        "Ask again later, or without 'waitMs'.")
+                        "There is no message, and too many consumers are waiting",
+                        "Retry later, or without 'waitMs'.")
                     .with("Retry-After", "1"));
         case FOUND -> handOver(from, found, answer);
       }
     } catch (RuntimeException e) {
-      // Top of a thread: what it got comes again when its time is over.
+      // Top-level handler: the leased messages are redelivered when their leases expire.
       answer.completeExceptionally(e);
     }
   }
@@ -223,12 +239,16 @@ final class Receiving {
     }
   }
 
-  /** Answers everybody that there is nothing. */
+  /**
+   * Completes all long polls without messages.
+   */
   void endWaiting() {
     waiting.forEach(waiter -> waiter.answer.complete(waiter.form.nothing()));
   }
 
-  /** A request that waits for messages; equal to itself alone. */
+  /**
+   * A long poll, compared by identity.
+   */
   private static final class Waiter {
     private final CompletableFuture<Answer> answer;
     private final Form form;

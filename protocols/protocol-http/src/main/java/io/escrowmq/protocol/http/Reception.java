@@ -28,8 +28,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at a request before its body is read: who sends it, what it wants, and whether it can be
- * had. Never blocks. Thread-safe.
+ * Authenticates, routes and validates a request before its body is read. Never blocks. Thread-safe.
  */
 final class Reception {
 
@@ -56,7 +55,7 @@ final class Reception {
   Request receive(HttpRequest head, HttpConnection connection, BooleanSupplier open) {
     if (node.traffic().requests().isClosed()) {
       throw new Refusal(
-              503, "NOT_SERVING", "The server is shutting down", "Ask again when it is back.")
+              503, "NOT_SERVING", "The server is shutting down", "Retry when the server is back.")
           .with("Retry-After", "5");
     }
     refuseMalformed(head);
@@ -68,7 +67,9 @@ final class Reception {
     return request.with(key);
   }
 
-  /** What HTTP forbids, and its codec lets through (RFC 9112, sections 3.2 and 6.1). */
+  /**
+   * Rejects requests that HTTP forbids but the codec accepts (RFC 9112, sections 3.2 and 6.1).
+   */
   private static void refuseMalformed(HttpRequest head) {
     List<String> hosts = head.headers().getAll(HttpHeaderNames.HOST);
     boolean named = !hosts.isEmpty() || head.protocolVersion().equals(HttpVersion.HTTP_1_0);
@@ -85,12 +86,14 @@ final class Reception {
           "ENCODING_NOT_SUPPORTED",
           "The body is transferred as "
               + String.join(", ", head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING))
-              + ", which this server does not unpack",
+              + ", which this server does not decode",
           "Send it as it is, with its length or chunked.");
     }
   }
 
-  /** Whether it is known where the body ends, and the next request begins. */
+  /**
+   * Returns whether the end of the body, and so the start of the next request, can be determined.
+   */
   static boolean hasKnownLength(HttpRequest head) {
     return head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING).stream()
         .allMatch(HttpHeaderValues.CHUNKED::contentEqualsIgnoreCase);
@@ -117,7 +120,9 @@ final class Reception {
       return head.headers().get(HttpHeaderNames.HOST, "");
     }
 
-    /** There is no page here that a link could lead to: who follows one was sent by a stranger. */
+    /**
+     * Hides the navigation header: this port serves no page that a link could lead to, so a navigation comes from a foreign site.
+     */
     @Override
     public @Nullable String header(String name) {
       return name.equals("Sec-Fetch-Mode") ? null : head.headers().get(name);
@@ -131,7 +136,7 @@ final class Reception {
       throw new Refusal(
           415,
           "ENCODING_NOT_SUPPORTED",
-          "The body is packed with " + encoding + ", which this server does not unpack",
+          "The body is compressed with " + encoding + ", which this server does not decompress",
           "Send it as it is.");
     }
     long most = node.settings().limits().requestBytes();
@@ -184,7 +189,9 @@ final class Reception {
         });
   }
 
-  /** Also who has the right secret waits: else an answer at once would say that it is right. */
+  /**
+   * The rate limit also applies to a correct secret; otherwise an immediate success would reveal that the secret is correct.
+   */
   private Principal login(String name, Optional<Principal> user, InetSocketAddress from) {
     Duration pause = name.isEmpty() ? Duration.ZERO : pace.pause(from.getAddress(), name);
     if (pause.isPositive()) {
@@ -192,7 +199,7 @@ final class Reception {
       throw new Refusal(
               429,
               "TOO_MANY_LOGINS",
-              "Too many log-ins with this name were refused from this address",
+              "Too many logins with this name have failed from this address",
               "Correct the name and the secret, and try again in " + seconds + " s.")
           .with("Retry-After", Long.toString(seconds));
     }
@@ -206,14 +213,14 @@ final class Reception {
     report(
         from,
         name.isEmpty()
-            ? "it does not say who it is"
+            ? "it sent no credentials"
             : "user '"
                 + name.substring(0, Math.min(name.length(), LONGEST_NAME))
-                + "' is unknown or has another secret");
+                + "' is unknown or has a different secret");
     throw new Refusal(
             401,
             "NOT_AUTHENTICATED",
-            "This server asks who its users are: the name or the secret is missing or wrong",
+            "This server requires authentication: the name or the secret is missing or wrong",
             "Send HTTP Basic authentication; curl does that with -u NAME:SECRET.")
         .with("WWW-Authenticate", "Basic realm=\"EscrowMQ\", charset=\"UTF-8\"");
   }
@@ -223,7 +230,9 @@ final class Reception {
     node.faults().report(PeerFaults.Kind.ACCESS, from, ForeignText.inOneLine(refusal));
   }
 
-  /** The first product that the client names, such as {@code curl/8.5.0}. */
+  /**
+   * Describes the first product in the User-Agent header, such as {@code curl/8.5.0}.
+   */
   private static String software(HttpHeaders headers) {
     String agent = headers.get(HttpHeaderNames.USER_AGENT, "");
     int end = agent.indexOf(' ');

@@ -4,7 +4,9 @@ import io.escrowmq.http.api.HttpProblemException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A request that this protocol refuses by itself. */
+/**
+ * A request that the HTTP layer itself rejects.
+ */
 final class Refusal extends HttpProblemException {
 
   private static final long serialVersionUID = 1L;
@@ -15,7 +17,9 @@ final class Refusal extends HttpProblemException {
     super(status, code, message, hint);
   }
 
-  /** The same with a header of the answer. */
+  /**
+   * Adds a response header, and returns this exception.
+   */
   Refusal with(String header, String value) {
     headers.put(header, value);
     return this;

@@ -8,12 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Something that clients can ask for.
- *
- * @param steps of its path; those in braces stand for a name
- * @param parameter that the request must have, to be told from another one with the same path;
- *     empty if there is no other one
- * @param takesKey whether a client can have an {@link IdempotencyKey} for what it asks
+ * An operation that clients can request.
+ * @param steps the path segments; those in braces are variables
+ * @param parameter a query parameter that distinguishes this route from another with the same path; empty if there is no other
+ * @param takesKey whether the route accepts an {@link IdempotencyKey}
  */
 record Route(
     String method,
@@ -23,24 +21,33 @@ record Route(
     Handler handler,
     boolean takesKey) {
 
-  /** How a request is answered. */
+  /**
+   * Where and how a request is handled.
+   */
   enum Kind {
-    /** At once: on the event loop. */
+    /**
+     * On the event loop, without blocking.
+     */
     QUICK,
-    /** After reading the store, or much JSON: on a virtual thread. */
+    /**
+     * On a virtual thread, for requests that read the store or parse much JSON.
+     */
     BESIDE,
-    /** When there is something to say: begun on a virtual thread, and as late as it wants. */
+    /**
+     * Started on a virtual thread, and without a response timeout, for requests that wait for messages.
+     */
     WAITING
   }
 
-  /** Answers requests. What it throws is told to the client. */
+  /**
+   * Handles requests. A thrown exception is sent to the client as an error.
+   */
   @FunctionalInterface
   interface Handler {
 
     /**
-     * The answer.
-     *
-     * @param body valid until this returns
+     * Returns the response.
+     * @param body valid only during this call
      */
     CompletionStage<Answer> answer(Request request, ByteBuffer body);
   }
@@ -56,12 +63,16 @@ record Route(
         false);
   }
 
-  /** The same for clients that have a key. */
+  /**
+   * Returns a copy that accepts an idempotency key.
+   */
   Route withKey() {
     return new Route(method, steps, parameter, kind, handler, true);
   }
 
-  /** The names in a path, if it is one of this route. */
+  /**
+   * Returns the path variables, if the path matches this route.
+   */
   Optional<Map<String, String>> names(List<String> path) {
     if (path.size() != steps.size()) {
       return Optional.empty();

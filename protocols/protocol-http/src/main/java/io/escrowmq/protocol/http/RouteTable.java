@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds out what a request asks for. Immutable. */
+/**
+ * Matches requests to routes. Immutable.
+ */
 final class RouteTable {
 
   private static final int MOST_STEPS = 16;
@@ -50,7 +52,9 @@ final class RouteTable {
         .toList();
   }
 
-  /** Clients write all of it when they take the server for a proxy. */
+  /**
+   * Clients send an absolute URL when they treat the server as a proxy.
+   */
   private static String withoutServer(String address) {
     if (address.startsWith("/")) {
       return address;

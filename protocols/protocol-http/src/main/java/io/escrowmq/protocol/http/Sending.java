@@ -16,10 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Producers that send messages. */
+/**
+ * The routes with which producers send messages.
+ */
 final class Sending {
 
-  /** Producers that say no other name of a group. */
+  /**
+   * The group of producers that specify none.
+   */
   static final String GROUP = "EMQ_HTTP";
 
   private static final int MOST = 1_000;
@@ -33,10 +37,9 @@ final class Sending {
   }
 
   /**
-   * A message that was accepted.
-   *
-   * @param offset absent while it waits for its time
-   * @param repeated true if it had been stored before, else absent
+   * An accepted message.
+   * @param offset absent for a delayed message
+   * @param repeated true if the message had been stored before; otherwise absent
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Sent(
@@ -46,13 +49,17 @@ final class Sending {
       String uniqueId,
       @Nullable Boolean repeated) {}
 
-  /** A body that is the message, described by parameters. */
+  /**
+   * Sends the request body as a message, with its attributes in query parameters.
+   */
   CompletionStage<Answer> one(Request request, ByteBuffer body) {
     Described message = Described.by(request.query(), body, node.context().time().nowMs());
     return send(message, request, 0).thenApply(sent -> Answer.json(CREATED, sent));
   }
 
-  /** JSON: a message, or several, each of them on its own. */
+  /**
+   * Sends one JSON message, or an array of messages that succeed or fail independently.
+   */
   CompletionStage<Answer> some(Request request, ByteBuffer body) {
     Object value = Json.read(body);
     if (!(value instanceof List<?> batch)) {
@@ -63,7 +70,7 @@ final class Sending {
           "The request has " + batch.size() + " messages, and has to have 1 to " + MOST,
           "Send them with several requests.");
     }
-    // All are read before the first is sent: who cannot say what he wants has sent nothing.
+    // All messages are parsed before the first is sent, so a malformed request sends nothing.
     List<Described> messages = new ArrayList<>();
     batch.forEach(one -> messages.add(described(one)));
     List<CompletableFuture<Object>> results = new ArrayList<>();
@@ -81,7 +88,9 @@ final class Sending {
     return message;
   }
 
-  /** What became of one of several: {@link Sent}, or why it was not. */
+  /**
+   * Returns the result for one message of an array: {@link Sent}, or the error.
+   */
   private CompletableFuture<Object> result(Described message, Request request, int number) {
     return send(message, request, number)
         .<Object>thenApply(sent -> sent)
@@ -89,7 +98,9 @@ final class Sending {
         .toCompletableFuture();
   }
 
-  /** Programs that look at the status only must not take a loss for a success. */
+  /**
+   * A partial failure gets a distinct status, so that a client that checks only the status does not mistake it for success.
+   */
   private static Answer several(List<Object> results) {
     List<Problem> problems =
         results.stream().filter(Problem.class::isInstance).map(Problem.class::cast).toList();
@@ -102,8 +113,7 @@ final class Sending {
 
   /**
    * Sends a message.
-   *
-   * @param number of the message in the request: a key of the request is one for each
+   * @param number the index of the message in the request, from which the message's own idempotency key is derived
    */
   private CompletionStage<Sent> send(Described described, Request request, int number) {
     HttpCaller caller = request.caller();
@@ -122,7 +132,7 @@ final class Sending {
               .sendOnce(wanted, request.key().get().numbered(number))
               .thenApply(once -> sent(message, once));
     } catch (RuntimeException e) {
-      // One of several must not keep the others from being told of.
+      // The failure of one message must not prevent the results of the others from being reported.
       return CompletableFuture.failedFuture(e);
     }
   }
@@ -154,9 +164,8 @@ final class Sending {
           throw new Refusal(
               409,
               "MESSAGE_DELETED",
-              "A message with this key was stored, and has been deleted since. Nobody can tell"
-                  + " whether it was the same; nothing was stored",
-              "If you repeat a request, it was done. Send a new message with a new key.");
+              "A message with this key was stored and has since been deleted, so it cannot" + " be compared with this one; nothing was stored",
+              "If this is a retry, the original request succeeded. Send a new message with" + " a new key.");
     };
   }
 }

@@ -27,9 +27,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * A connection that goes on with WebSocket (RFC 6455). What the consumer says is dealt with one
- * after the other; until then nothing more is read, nor while it takes no answers. On the event
- * loop only.
+ * Handles a connection after its upgrade to WebSocket (RFC 6455). The consumer's commands are processed one at a time. Reading is suspended while a command runs, and while the consumer is not reading its responses. Confined to the event loop.
  */
 final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
 
@@ -42,7 +40,9 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
   private final Queue<byte[]> said = new ArrayDeque<>();
   private boolean busy;
 
-  /** The end is on its way: later frames do not count. */
+  /**
+   * Whether the connection is closing, so that further frames are ignored.
+   */
   private boolean over;
 
   private SocketFrames(Outlet outlet, Outlet.Push push, Executor blocking) {
@@ -51,7 +51,9 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
     this.blocking = blocking;
   }
 
-  /** Messages in frames. Stateless. */
+  /**
+   * Encodes messages as WebSocket frames. Stateless.
+   */
   private static final class Written implements Outlet.Form {
 
     @Override
@@ -107,7 +109,9 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
     return new Written();
   }
 
-  /** Begins to listen to the consumer. */
+  /**
+   * Installs the handlers that read the consumer's frames.
+   */
   static void listen(
       ChannelHandlerContext context, Outlet outlet, Outlet.Push push, Executor blocking) {
     context
@@ -131,7 +135,7 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
         readOn(context);
       }
       case PongWebSocketFrame _ -> {
-        // That is all that it says.
+        // A pong needs no action.
       }
       case CloseWebSocketFrame _ -> {
         over = true;
@@ -142,7 +146,7 @@ final class SocketFrames extends SimpleChannelInboundHandler<WebSocketFrame> {
         outlet.fail(
             Problems.of(
                 HttpProblemException.invalid(
-                    "A frame has bytes and no text", "Send JSON as text.")));
+                    "A frame is binary, not text", "Send JSON as text.")));
       }
     }
   }

@@ -6,8 +6,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unpacks bodies that clients of the remoting protocol have packed, as far as one answer has room
- * for them: a few bytes can become gigabytes. For one thread.
+ * Decompresses bodies that remoting clients compressed, within a size budget per response, because a few bytes can expand to gigabytes. Not thread-safe.
  */
 final class Unpacking {
 
@@ -15,7 +14,9 @@ final class Unpacking {
 
   private long room = MOST_BYTES;
 
-  /** The plain body; null if there is too much of it, or it was not packed as is usual. */
+  /**
+   * Returns the decompressed body; null if it is too large or not valid zlib data.
+   */
   @Nullable ByteBuffer unpack(ByteBuffer body) {
     if (!Packing.isZlib(body)) {
       return null;
@@ -33,7 +34,9 @@ final class Unpacking {
     }
   }
 
-  /** How a body is packed. */
+  /**
+   * Returns the name of a body's compression format.
+   */
   static String name(ByteBuffer body) {
     return Packing.isZlib(body) ? "zlib" : Packing.unsupportedFormat(body);
   }

@@ -8,14 +8,15 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.List;
 
 /**
- * Looks at the first bytes of a connection, behind TLS if there is any: HTTP/2 always begins with
- * the same ones (RFC 9113, section 3.4), also where both sides have agreed on it before.
+ * Detects the HTTP version from the first bytes of a connection, after TLS if there is any. HTTP/2 always begins with the same preface (RFC 9113, section 3.4), even if the version was negotiated before.
  */
 final class VersionDetector extends ByteToMessageDecoder {
 
   private final Versions versions;
 
-  /** What serves a connection once its version is known. */
+  /**
+   * Adds the handlers for the detected version.
+   */
   interface Versions {
 
     /** HTTP/1.1. */
@@ -37,7 +38,7 @@ final class VersionDetector extends ByteToMessageDecoder {
       boolean second =
           in.slice(in.readerIndex(), length).equals(preface.slice(preface.readerIndex(), length));
       if (second && length < preface.readableBytes()) {
-        return; // it may become either
+        return; // either version is still possible
       }
       if (second) {
         versions.second(context.pipeline());

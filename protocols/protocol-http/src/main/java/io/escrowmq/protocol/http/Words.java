@@ -10,8 +10,7 @@ import java.util.TreeSet;
 import java.util.function.IntConsumer;
 
 /**
- * What a consumer says on its socket: {@code {"ack":["R"]}} is what the route {@code ack} gets as
- * {@code {"receipts":["R"]}}. Stateless.
+ * Executes the commands that a consumer sends on its WebSocket. For example, {@code {"ack":["R"]}} is passed to the route {@code ack} as {@code {"receipts":["R"]}}. Stateless.
  */
 final class Words {
 
@@ -29,11 +28,10 @@ final class Words {
   }
 
   /**
-   * Does what the consumer says. Blocks.
-   *
-   * @param request by which the socket was opened
-   * @param credits takes how many messages more the consumer has room for
-   * @return what it is told
+   * Executes one command. Blocks.
+   * @param request the request that opened the WebSocket
+   * @param credits receives the additional credits that the consumer grants
+   * @return the response
    */
   Answer hear(Request request, IntConsumer credits, byte[] text) {
     try {
@@ -47,7 +45,7 @@ final class Words {
       credits.accept(more);
       return Answer.json(200, Map.of(CREDITS, more));
     } catch (RuntimeException e) {
-      // Top of what somebody says: whatever is wrong with it, it is answered.
+      // Top-level handler: every failure must result in a response.
       return Problems.answer(e);
     }
   }
@@ -64,7 +62,7 @@ final class Words {
       }
     }
     throw HttpProblemException.invalid(
-        "This says nothing that means something here",
+        "The frame contains no known command",
         "There are: " + String.join(", ", new TreeSet<>(routes.keySet())) + ", " + CREDITS + ".");
   }
 }

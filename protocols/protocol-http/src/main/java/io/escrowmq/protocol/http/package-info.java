@@ -1,10 +1,5 @@
 /**
- * Sending, consuming and transactions for everybody who speaks HTTP, with nothing but {@code curl}.
- *
- * <p>Start at {@link io.escrowmq.protocol.http.HttpRoutes}, which lists what can be asked for. A
- * connection goes through {@link io.escrowmq.protocol.http.Pipelines}, until its requests look the
- * same in both versions of HTTP. {@link io.escrowmq.protocol.http.Exchanges} has each one looked at
- * by {@link io.escrowmq.protocol.http.Reception} before its body is read, then answered.
+ * Sending, consuming and transactions for any HTTP client, even plain {@code curl}. <p>Start at {@link io.escrowmq.protocol.http.HttpRoutes}, which lists the routes. {@link io.escrowmq.protocol.http.Pipelines} sets up each connection so that requests look the same in both HTTP versions. {@link io.escrowmq.protocol.http.Exchanges} passes each request to {@link io.escrowmq.protocol.http.Reception} before its body is read, and then to the route's handler.
  */
 @NullMarked
 package io.escrowmq.protocol.http;

@@ -103,6 +103,6 @@ final class TlsTest {
     assertThat(provider.isProtected(Map.of("tls-certificate", "c", "tls-key", "k"))).isTrue();
     assertThat(provider.isProtected(Map.of("tls-certificate", "c", "tls", "permissive"))).isFalse();
     assertThatThrownBy(() -> HttpFixture.with(Map.of("tls", "enforced")))
-        .hasMessageContaining("TLS for HTTP is configured in part");
+        .hasMessageContaining("TLS for HTTP is only partially configured");
   }
 }

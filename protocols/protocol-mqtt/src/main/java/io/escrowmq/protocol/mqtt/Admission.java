@@ -20,9 +20,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Finds out who a client is, and what it can have. Never blocks. Thread-safe.
- *
- * @param mostExpirySeconds for how long a session can outlive its connection
+ * Authenticates a client and applies the server's limits to its session parameters. Never blocks. Thread-safe.
+ * @param mostExpirySeconds the maximum session expiry
  */
 record Admission(
     Authority authority, LoginPace pace, DeviceRandomness random, long mostExpirySeconds) {
@@ -30,9 +29,8 @@ record Admission(
   private static final int ASSIGNED_BYTES = 10;
 
   /**
-   * How its session begins.
-   *
-   * @throws Violation if it is refused
+   * Returns the parameters with which the client's session begins.
+   * @throws Violation if the client is rejected
    */
   Hello admit(Packet.Connect connect, InetSocketAddress from) {
     Caller caller = new Caller(user(connect, from.getAddress()), from.getAddress(), _ -> {});
@@ -51,18 +49,18 @@ record Admission(
     String name = connect.user();
     if (name.isEmpty()) {
       throw new Violation(
-          Reason.NOT_AUTHORIZED, "this server asks who connects: send a user name and a password");
+          Reason.NOT_AUTHORIZED, "this server requires authentication: send a user name and a password");
     }
     if (pace.pause(from, name).isPositive()) {
       throw new Violation(
           Reason.CONNECTION_RATE_EXCEEDED,
-          "too many log-ins of this user were refused; try again in some seconds");
+          "too many logins of this user have failed; retry in a few seconds");
     }
     Optional<Principal> user = authority.principal(name).filter(it -> it.knows(connect.password()));
     if (user.isEmpty()) {
       pace.refused(from, name);
       throw new Violation(
-          Reason.BAD_LOGIN, "there is no such user, or the password is another one");
+          Reason.BAD_LOGIN, "the user does not exist, or the password is wrong");
     }
     pace.accepted(from, name);
     return user;

@@ -4,20 +4,28 @@ import io.escrowmq.spi.protocol.security.Caller;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of the other end of a connection. Written on its event loop, read anywhere. */
+/**
+ * The state of the client of a connection. Written on the connection's event loop, read on any thread.
+ */
 final class Client {
 
   final long beganNanos;
 
-  /** Its own, also if another server passes its connection on. */
+  /**
+   * The client's own address, even if another server relays the connection.
+   */
   volatile InetSocketAddress address;
 
   volatile long heardNanos;
 
-  /** Who has logged in. */
+  /**
+   * The authenticated caller; null before authentication.
+   */
   volatile @Nullable Caller caller;
 
-  /** For how long it may be silent; 0 for ever. Negative until it has its session. */
+  /**
+   * The idle timeout; 0 for none. Negative until the client has a session.
+   */
   volatile long silenceNanos = -1;
 
   Client(InetSocketAddress address, long nowNanos) {

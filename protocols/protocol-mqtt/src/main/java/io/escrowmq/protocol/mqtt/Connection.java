@@ -36,9 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client, from its CONNECT to its end. Packets take effect in their order: while one waits for
- * the session, those behind it wait too, and nothing more is read. On the event loop, unless a
- * method says otherwise.
+ * Handles one client connection, from CONNECT to close. Packets are processed in order: while a packet waits for the session, later packets are queued and reading is suspended. Confined to the event loop, unless a method says otherwise.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
 
@@ -50,14 +48,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final Client client;
   private final Outlet outlet;
 
-  /** At most what one turn of reading brought. */
+  /**
+   * The packets that wait to be processed; at most those of one read cycle.
+   */
   private final Deque<Packet> backlog = new ArrayDeque<>(2);
 
   private @Nullable Connected connected;
   private boolean waiting;
   private boolean ended;
 
-  /** What it has once it is told that it is connected. */
+  /**
+   * The state of a connection that has been accepted.
+   */
   private record Connected(Attachment session, Publishing publishing, long expirySeconds) {}
 
   Connection(MqttNode node, Channel channel, Client client) {
@@ -73,7 +75,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     advance();
   }
 
-  /** What came before the end counts: a client need not wait for anything before it closes. */
+  /**
+   * Packets received before the close are still processed, because a client need not wait for responses before it closes.
+   */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     channelRead(context, new Packet.Closed());
@@ -99,16 +103,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
     var _ = context.close();
   }
 
-  /** Runs a task on the event loop, later. On any thread. */
+  /**
+   * Runs a task asynchronously on the event loop. Thread-safe.
+   */
   void soon(Runnable task) {
     try {
       channel.eventLoop().execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.debug("The listener has ended, and with it the connection of {}", client.address);
+      LOG.debug("The listener has stopped, which closed the connection of {}", client.address);
     }
   }
 
-  /** Goes on with what has come, as far as it can. */
+  /**
+   * Processes as many queued packets as possible.
+   */
   void advance() {
     while (!ended && !waiting && !backlog.isEmpty() && hasRoomFor(backlog.getFirst())) {
       try {
@@ -130,7 +138,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return !backlog.isEmpty();
   }
 
-  /** Nothing counts behind a message that has failed: the client sends that again, in its order. */
+  /**
+   * Returns whether the packet can be processed. No packet is processed after a failed publish, so that the client's retry preserves the order.
+   */
   private boolean hasRoomFor(Packet packet) {
     if (connected != null && connected.publishing().hasFailed()) {
       return false;
@@ -167,7 +177,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private Connected connected() {
-    return Objects.requireNonNull(connected, "the decoder lets nothing in before a CONNECT");
+    return Objects.requireNonNull(connected, "the decoder accepts no packet before CONNECT");
   }
 
   private <T> void await(CompletionStage<T> stage, Consumer<T> then) {
@@ -237,7 +247,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void disconnect(Packet.Disconnect packet) {
     if (connected().expirySeconds() == 0 && packet.expirySeconds().orElse(0) > 0) {
-      throw Violation.protocol("a session that began without an expiry cannot get one at its end");
+      throw Violation.protocol("a session that began without an expiry cannot set one in DISCONNECT");
     }
     end(NOTHING, packet.expirySeconds(), packet.keepsWill());
   }
@@ -248,12 +258,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Tells the log of a refusal; with 3.1.1 nobody else hears why. On any thread. */
+  /**
+   * Logs a rejection; MQTT 3.1.1 cannot report the reason to the client. Thread-safe.
+   */
   void report(BrokerException refusal) {
     node.faults().report(PeerFaults.Kind.ACCESS, client.address, refusal.describe());
   }
 
-  /** Something that the client waits for has failed. */
+  /**
+   * Closes the connection because a request of the client has failed.
+   */
   void failed(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
@@ -270,7 +284,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Ends the connection, with a line in the log. */
+  /**
+   * Logs the violation and closes the connection.
+   */
   void violated(Violation violation) {
     if (ended) {
       return;
@@ -290,7 +306,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     end(violation.reason(), violation.text());
   }
 
-  /** The session sends it away. On any thread. */
+  /**
+   * Closes the connection at the request of its session. Thread-safe.
+   */
   void dismissed(Link.Ending why, String text) {
     if (why == Link.Ending.TAKEN_OVER || why == Link.Ending.BY_OPERATOR) {
       endSoon(Reasons.of(why), text);
@@ -299,7 +317,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Ends it for a reason that is no fault of its client. On any thread. */
+  /**
+   * Closes the connection for a reason that is not the client's fault. Thread-safe.
+   */
   void endSoon(Reason reason, String text) {
     soon(() -> end(connected == null ? Reason.UNAVAILABLE : reason, text));
   }
@@ -326,7 +346,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     outlet.close(last);
   }
 
-  /** Once a second, on any thread: ends a connection that is silent, or must not go on. */
+  /**
+   * Closes the connection if it is idle, its user is no longer valid, or it is stalled while memory is exhausted. Called once a second, on any thread.
+   */
   void look(long nowNanos) {
     long silence = client.silenceNanos;
     Caller caller = client.caller;
@@ -336,14 +358,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
       soon(this::silent);
     } else if (caller != null && !node.topics().rights().isKnown(caller)) {
       dismissed(
-          Link.Ending.NOT_AUTHORIZED, "the user was deleted or disabled, or has another secret");
+          Link.Ending.NOT_AUTHORIZED, "the user was deleted or disabled, or its secret has changed");
     } else if (outlet.isInTheWay()) {
       node.traffic().count(TrafficMetric.CONNECTIONS_UNREAD_CLOSED_TOTAL);
       node.faults()
           .report(
               PeerFaults.Kind.LIMIT,
               client.address,
-              "it takes no messages, and others wait for memory ("
+              "it is not reading its messages, and other connections are waiting for memory ("
                   + MqttSettings.PREFIX
                   + ".max-unsent-size)");
       var _ = channel.close();
@@ -352,13 +374,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void silent() {
     if (connected != null && !backlog.isEmpty() && outlet.takesAnswers()) {
-      // It is the server that reads nothing.
+      // The client is not idle: the server has suspended reading.
       client.heardNanos = node.time().nanos();
     } else if (!ended) {
       node.traffic().count(TrafficMetric.CONNECTIONS_IDLE_CLOSED_TOTAL);
       end(
           connected == null ? Reason.UNAVAILABLE : Reason.KEEP_ALIVE_TIMEOUT,
-          "the client was silent for too long");
+          "the client was idle for too long");
     }
   }
 }

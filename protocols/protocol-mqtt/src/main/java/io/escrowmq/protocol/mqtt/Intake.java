@@ -10,12 +10,13 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes that have come and are no packet yet, wherever they are: in a record of TLS, a
- * frame of a WebSocket, or the decoder. Packets that wait for their turn count too.
+ * Accounts for received bytes that are not yet a complete packet, whether they are buffered in a TLS record, a WebSocket frame or the decoder. Queued packets are counted too.
  */
 final class Intake extends ChannelInboundHandlerAdapter {
 
-  /** A CONNECT, and the handshakes before it. */
+  /**
+   * Enough for a CONNECT and the handshakes before it.
+   */
   private static final int MOST_OF_A_STRANGER = 2 * PacketDecoder.MOST_CONNECT_BYTES;
 
   private final MqttNode node;
@@ -26,7 +27,9 @@ final class Intake extends ChannelInboundHandlerAdapter {
   private FrameMemory.@Nullable Share share;
   private long unfinished;
 
-  /** Of packets that are whole, and wait for their turn. */
+  /**
+   * The size of the complete packets that wait to be processed.
+   */
   private long waiting;
 
   Intake(
@@ -58,18 +61,20 @@ final class Intake extends ChannelInboundHandlerAdapter {
     }
     if (!client.isKnown() && unfinished > MOST_OF_A_STRANGER) {
       connection.violated(
-          new Violation(Reason.PACKET_TOO_LARGE, unfinished + " bytes have come, and no CONNECT"));
+          new Violation(Reason.PACKET_TOO_LARGE, unfinished + " bytes were received without a CONNECT"));
     } else if (context.channel().isActive() && !share.hold(unfinished + waiting)) {
       connection.violated(
           new Violation(
               Reason.BUSY,
-              "there is no memory for a long packet now ("
+              "there is currently no memory for a large packet ("
                   + MqttSettings.PREFIX
                   + ".max-unfinished-size)"));
     }
   }
 
-  /** No packet waits any more. */
+  /**
+   * Releases the memory of the queued packets, once all have been processed.
+   */
   void caughtUp() {
     if (waiting > 0 && share != null) {
       waiting = 0;

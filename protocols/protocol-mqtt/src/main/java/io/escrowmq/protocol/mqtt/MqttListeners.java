@@ -8,7 +8,9 @@ import io.escrowmq.spi.protocol.ServerPlan;
 import java.util.Map;
 import java.util.Optional;
 
-/** As {@link LaterListeners}, but only the first broker has one: it has all sessions. */
+/**
+ * Like {@link LaterListeners}, but only the first broker has a listener, because that broker owns all sessions.
+ */
 final class MqttListeners implements ListenerRules {
 
   private static final LaterListeners LATER = new LaterListeners(MqttProtocolProvider.ID);
@@ -27,8 +29,7 @@ final class MqttListeners implements ListenerRules {
   public Optional<String> notice(ServerPlan plan) {
     return LATER.lacksPort(plan)
         ? Optional.of(
-            "MQTT is off: this server is several brokers to its clients; set escrowmq.mqtt.port to"
-                + " serve devices too")
+            "MQTT is off: this server appears to its clients as several brokers; set" + " escrowmq.mqtt.port to serve devices too")
         : Optional.empty();
   }
 }

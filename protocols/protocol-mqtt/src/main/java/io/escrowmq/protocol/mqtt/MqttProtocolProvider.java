@@ -15,13 +15,19 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.util.List;
 import java.util.Map;
 
-/** Serves devices that speak MQTT. Settings are described at {@link MqttSettings}. Thread-safe. */
+/**
+ * Provides the MQTT protocol. The settings are described in {@link MqttSettings}. Thread-safe.
+ */
 public final class MqttProtocolProvider implements LaterProvider {
 
-  /** Name of the protocol, and the role of its listener. */
+  /**
+   * The name of the protocol, and the role of its listener.
+   */
   static final String ID = "mqtt";
 
-  /** The same for all listeners of the process. */
+  /**
+   * Shared by all listeners of the process.
+   */
   private final FrameMemory packets = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */
@@ -62,7 +68,7 @@ public final class MqttProtocolProvider implements LaterProvider {
             .orElseThrow(() ->
                 new BrokerException(
                     ErrorCode.INVALID_PARAMETER,
-                    "MQTT is served by the first broker only, and this is another one",
+                    "MQTT is served by the first broker only, and this is not the first" + " broker",
                     "Set " + MqttSettings.PREFIX + ".enabled=false for this broker.")));
   }
 }

@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listener at the broker of devices, and its sessions. Thread-safe. */
+/**
+ * The MQTT server on the device broker: its listener and its sessions. Thread-safe.
+ */
 final class MqttServer implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
@@ -78,7 +80,7 @@ final class MqttServer implements ProtocolServer {
         .orElseThrow(() ->
             new BrokerException(
                 ErrorCode.NOT_SERVING,
-                "the key by which the servers of the cluster know each other cannot be read yet",
+                "the key with which the servers of the cluster authenticate each other" + " cannot be read yet",
                 "The shard is opened again in a moment."));
   }
 
@@ -156,7 +158,9 @@ final class MqttServer implements ProtocolServer {
     listener.drain(atMost);
   }
 
-  /** Sessions first: a client that the server sends away has not vanished. */
+  /**
+   * Closes the sessions first, so that disconnecting the clients does not trigger their wills.
+   */
   @Override
   public void close() {
     listener.stopAccepting();

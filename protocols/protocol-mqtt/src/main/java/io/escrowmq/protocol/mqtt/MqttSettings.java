@@ -10,15 +10,21 @@ import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.List;
 
-/** What an operator set for this protocol. */
+/**
+ * The operator's settings for MQTT.
+ */
 record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
 
-  /** What every key begins with, without the dot. */
+  /**
+   * The prefix of every key, without the trailing dot.
+   */
   static final String PREFIX = "escrowmq.mqtt";
 
   private static final int MOST = 10_000_000;
 
-  /** What the length of a packet can say. */
+  /**
+   * The largest value that the length field of a packet can encode.
+   */
   private static final int LARGEST_PACKET = 0x0FFF_FFFF;
 
   private static final String MEMORY =
@@ -28,46 +34,40 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
       StorageOption.port(
           "port",
           1883,
-          "Port for devices that speak MQTT, also in WebSockets; 0 picks a free one. If it is not set"
-              + " and another program has 1883, the server starts without MQTT and says so. If it is"
-              + " not set and `remoting.port` is 0, it is a free one. With"
-              + " `cluster.more-broker-names` or `cluster.shards` MQTT is off until it is set; with"
-              + " shards, servers pass connections on to each other at the next port.");
+          "Port for MQTT, including MQTT over WebSocket; 0 picks a free one. If it is not" + " set and another program uses 1883, the server starts without MQTT and logs" + " that. If it is not set and `remoting.port` is 0, a free port is used. With" + " `cluster.more-broker-names` or `cluster.shards`, MQTT is off until it is set;" + " with shards, servers relay connections to each other on the next port.");
   private static final StorageOption PACKET =
       StorageOption.size(
           "max-packet-size",
           (4 << 20) + (128 << 10),
-          "Largest packet after CONNECT; a larger one closes its connection.");
+          "Maximum size of a packet after CONNECT; a larger packet closes its connection.");
   private static final StorageOption SESSIONS =
       StorageOption.number(
           "max-sessions-per-user",
           10_000,
-          "Most sessions of one user that outlive their connections; where nobody logs in, of all"
-              + " clients together.");
+          "Maximum number of persistent sessions per user; without authentication, for all" + " clients together.");
   private static final StorageOption UNFINISHED =
       StorageOption.size(
               "max-unfinished-size",
-              "Memory for packets that have begun to arrive, of all connections together; one without"
-                  + " room is closed.")
+              "Memory for partially received packets, across all connections; a connection" + " that would exceed it is closed.")
           .ifUnset(MEMORY);
   private static final StorageOption UNSENT =
       StorageOption.size(
               "max-unsent-size",
-              "Memory for unsent messages of all connections together; beyond it subscribers wait,"
-                  + " and connections whose clients take nothing are closed.")
+              "Memory for unsent messages, across all connections; beyond it, delivery" + " pauses, and connections whose clients do not read are closed.")
           .ifUnset(MEMORY);
   private static final StorageOption CONNECT_TIMEOUT =
       StorageOption.duration(
           "connect-timeout",
           Duration.ofSeconds(30),
-          "A connection that has no session so long after it began is closed.");
+          "A connection that has no session this long after it was opened is closed.");
 
-  /** All of them, in the order of the manual. */
+  /**
+   * All options, in the order of the manual.
+   */
   static final List<StorageOption> OPTIONS =
       PortSettings.options(
           PORT,
-          "Names, separated by commas, whose pages may open a WebSocket where nobody logs in, and"
-              + " by which they may call the server; `*.name` is every name below it.",
+          "Comma-separated host names whose web pages may open a WebSocket when" + " authentication is off, and by which those pages may address the server;" + " `*.name` matches every subdomain.",
           SESSIONS,
           PACKET,
           UNFINISHED,
@@ -75,11 +75,10 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits) {
           CONNECT_TIMEOUT);
 
   /**
-   * Bounds per server and connection.
-   *
-   * @param unfinishedBytes memory for what comes, of all connections
-   * @param unsentBytes memory for what goes, of all connections
-   * @param connect time until a connection has its session
+   * The limits per server and per connection.
+   * @param unfinishedBytes the memory for inbound data of all connections
+   * @param unsentBytes the memory for outbound data of all connections
+   * @param connect the timeout for a connection to establish its session
    */
   record Limits(
       int connections,

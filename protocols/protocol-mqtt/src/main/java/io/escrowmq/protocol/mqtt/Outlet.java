@@ -21,15 +21,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes to one client, in one order. Messages wait for {@link #flush}; whatever has come
- * together by the time that the event loop gets to it is one write. Thread-safe.
+ * The ordered queue of outbound packets for one client. Messages are buffered until {@link #flush}; all packets that are queued when the event loop runs are sent in one write. Thread-safe.
  */
 final class Outlet implements Link {
 
-  /** Of one connection; then its session waits. One message always fits. */
+  /**
+   * The limit per connection, beyond which delivery to its session pauses. One message always fits.
+   */
   private static final int MOST_UNSENT_BYTES = 256 * 1024;
 
-  /** Then nothing is read from a client that takes no answers. */
+  /**
+   * Beyond this limit, the server stops reading from a client that does not read its responses.
+   */
   private static final int MOST_UNSENT_ANSWERS = 1_000;
 
   private static final int PACKET_BYTES = 16;
@@ -47,7 +50,9 @@ final class Outlet implements Link {
   private volatile boolean starved;
   private volatile boolean closed;
 
-  /** A message, or the bytes of any other packet. */
+  /**
+   * A message, or the encoded bytes of any other packet.
+   */
   private record Item(@Nullable Outgoing message, ByteBuffer packet, int weight) {}
 
   Outlet(MqttNode node, Channel channel, Connection connection) {
@@ -68,7 +73,7 @@ final class Outlet implements Link {
   public boolean hasRoom() {
     if (isFull()) {
       starved = true;
-      // It may have been emptied just now, by somebody who saw nobody waiting.
+      // Checks again: another thread may have drained the queue before the flag was set.
       return !isFull();
     }
     return true;
@@ -111,7 +116,9 @@ final class Outlet implements Link {
     connection.dismissed(why, text);
   }
 
-  /** Sends a packet that is no message, unless it is larger than the client takes. */
+  /**
+   * Sends a packet other than PUBLISH, unless it exceeds the client's maximum packet size.
+   */
   void answer(byte[] packet) {
     if (packet.length <= writer.mostBytes()) {
       add(new Item(null, ByteBuffer.wrap(packet), packet.length));
@@ -188,7 +195,9 @@ final class Outlet implements Link {
     }
   }
 
-  /** Once a second. True if it keeps memory that others wait for, and its client takes nothing. */
+  /**
+   * Returns whether the client has stopped reading while it holds memory that other connections are waiting for. Called once a second.
+   */
   boolean isInTheWay() {
     offerRoom();
     return unsentBytes.get() > 0
@@ -196,7 +205,9 @@ final class Outlet implements Link {
         && isNodeFull();
   }
 
-  /** Sends what is there and a last packet, and ends the connection. On the event loop. */
+  /**
+   * Sends the queued packets and a final packet, and closes the connection. Call on the event loop.
+   */
   void close(byte[] last) {
     if (last.length > 0) {
       answer(last);

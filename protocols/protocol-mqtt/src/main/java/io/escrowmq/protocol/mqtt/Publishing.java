@@ -20,15 +20,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One client's messages on their way into the store. They are answered in their order, and never
- * with a yes before they are stored. On the event loop.
+ * Stores the messages that one client publishes. Responses are sent in order, and a message is acknowledged as successful only after it is stored. Confined to the event loop.
  */
 final class Publishing {
 
-  /** Most that are not answered; then nothing more is read. */
+  /**
+   * The maximum number of pending responses; beyond it, reading is suspended.
+   */
   static final int WINDOW = 100;
 
-  /** Highest topic alias. */
+  /**
+   * The highest topic alias that a client may use.
+   */
   static final int ALIASES = 32;
 
   private static final byte[] NO_ANSWER = {};
@@ -53,7 +56,9 @@ final class Publishing {
     return unanswered.size() < WINDOW && !node.traffic().requests().isClosed();
   }
 
-  /** Then the connection ends as soon as those before it are answered. */
+  /**
+   * Returns whether a publish has failed. If so, the connection closes as soon as the earlier messages are acknowledged.
+   */
   boolean hasFailed() {
     return failed;
   }
@@ -79,22 +84,21 @@ final class Publishing {
     }
     String path = message.path();
     if (!path.isEmpty()) {
-      // What is cut here is too long for a path anyway.
+      // A path that is truncated here is too long to be valid anyway.
       aliases.put(
           packet.alias(), path.substring(0, Math.min(path.length(), DevicePaths.MOST_BYTES + 1)));
       return message;
     }
     String known = aliases.get(packet.alias());
     if (known == null) {
-      throw Violation.protocol("the topic alias " + packet.alias() + " stands for nothing yet");
+      throw Violation.protocol("the topic alias " + packet.alias() + " has not been defined");
     }
     return new Publication(
         known, message.payload(), message.qos(), message.retain(), message.extras());
   }
 
   /**
-   * A no is the last word about a message, so only what can never be stored gets one. For all else
-   * the connection ends, and the client sends it again. On any thread.
+   * Handles a rejected message. A negative acknowledgement is final, so it is sent only for a message that can never be stored. Any other failure closes the connection, and the client resends the message. Thread-safe.
    */
   private CompletionStage<byte[]> refused(String path, int qos, int id, BrokerException refusal) {
     node.traffic().count(TrafficMetric.MESSAGES_REFUSED_TOTAL);
@@ -108,7 +112,8 @@ final class Publishing {
     }
     connection.report(refusal);
     byte[] answer = writer.notStored(qos, id, reason, refusal.describe());
-    // The client takes the id for free now, also if an earlier copy of the message was stored.
+    // The client treats the packet id as free after this response, even if an earlier copy of the
+    // message was stored.
     return qos == 2
         ? session.release(id).thenApply(_ -> answer)
         : CompletableFuture.completedFuture(answer);

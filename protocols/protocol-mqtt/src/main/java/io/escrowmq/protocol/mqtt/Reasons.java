@@ -5,7 +5,9 @@ import io.escrowmq.protocol.mqtt.wire.Reason;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 
-/** The broker's refusals in the words of MQTT 5.0; each packet has its own. Stateless. */
+/**
+ * Maps broker errors to MQTT 5.0 reason codes, which differ by packet type. Stateless.
+ */
 final class Reasons {
 
   private Reasons() {}
@@ -19,7 +21,9 @@ final class Reasons {
     };
   }
 
-  /** For a refusal that is final. */
+  /**
+   * Returns the reason code for a permanently rejected message.
+   */
   static Reason ofMessage(BrokerException refusal, String path) {
     return switch (refusal.code()) {
       case NO_PERMISSION -> Reason.NOT_AUTHORIZED;
@@ -49,7 +53,9 @@ final class Reasons {
     };
   }
 
-  /** For a request that may pass later, or may have been done. */
+  /**
+   * Returns the reason code for a request that may succeed later, or may already have taken effect.
+   */
   static Reason ofTrouble(BrokerException refusal) {
     return switch (refusal.code()) {
       case OVERLOADED, NOT_SERVING -> Reason.BUSY;

@@ -11,7 +11,9 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listener of a cluster's server: it passes every connection on. Thread-safe. */
+/**
+ * The MQTT listener of a server in a cluster, which relays every connection to the device broker. Thread-safe.
+ */
 record RelayServer(TcpListener listener, Relay relay) implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(RelayServer.class);
@@ -30,7 +32,7 @@ record RelayServer(TcpListener listener, Relay relay) implements ProtocolServer 
           listener.bind(MqttProtocolProvider.ID, "port", settings.port().number(), relay::pass);
       listener.advertise(context, port);
       listener.threads().everyBlocking(FOLLOW, relay::follow);
-      listener.startAccepting("MQTT", ", and passes connections on to the first broker");
+      listener.startAccepting("MQTT", ", and relays connections to the first broker");
       return new RelayServer(listener, relay);
     } catch (RuntimeException e) {
       listener.close();

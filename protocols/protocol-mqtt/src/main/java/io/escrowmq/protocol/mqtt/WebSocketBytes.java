@@ -34,8 +34,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a WebSocket, and makes one stream of bytes of its frames: packets may begin and end
- * anywhere.
+ * Performs the WebSocket handshake and converts frames to and from a byte stream, because packets need not align with frames.
  */
 final class WebSocketBytes extends ChannelDuplexHandler {
 
@@ -70,7 +69,7 @@ final class WebSocketBytes extends ChannelDuplexHandler {
         }
         default -> {
           over = true;
-          throw new DecoderException("MQTT comes in binary frames of a WebSocket only");
+          throw new DecoderException("MQTT over WebSocket requires binary frames");
         }
       }
     } finally {
@@ -78,7 +77,9 @@ final class WebSocketBytes extends ChannelDuplexHandler {
     }
   }
 
-  /** Not for a client that reads none: one answer may stand for several. */
+  /**
+   * Skips the pong if the client is not reading; one pong may answer several pings.
+   */
   private static void pong(ChannelHandlerContext context, PingWebSocketFrame ping) {
     if (context.channel().isWritable()) {
       var _ = context.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
@@ -87,7 +88,8 @@ final class WebSocketBytes extends ChannelDuplexHandler {
 
   private void open(ChannelHandlerContext context, FullHttpRequest request) {
     Asked asked = new Asked(request);
-    // Where users log in, a page has to know a password; a browser adds none to a CONNECT.
+    // With authentication, a web page must know a password, because a browser adds no credentials
+    // to a CONNECT.
     Optional<PageRules.Refusal> foreign =
         pages.asksUsers() ? Optional.empty() : pages.ofHost(asked).or(() -> pages.ofPage(asked));
     if (foreign.isPresent()) {
@@ -143,7 +145,9 @@ final class WebSocketBytes extends ChannelDuplexHandler {
       return request.headers().get(HttpHeaderNames.HOST, "");
     }
 
-    /** There is no page here that a link could lead to. */
+    /**
+     * Hides the navigation header, because this port serves no page that a link could lead to.
+     */
     @Override
     public @Nullable String header(String name) {
       return name.equals("Sec-Fetch-Mode") ? null : request.headers().get(name);
@@ -156,7 +160,9 @@ final class WebSocketBytes extends ChannelDuplexHandler {
     var _ = context.write(framed ? new BinaryWebSocketFrame((ByteBuf) message) : message, promise);
   }
 
-  /** Ends the WebSocket of a connection, if it has one. */
+  /**
+   * Sends a close frame if the connection has an open WebSocket.
+   */
   static void sayGoodbye(Channel channel) {
     WebSocketBytes socket = channel.pipeline().get(WebSocketBytes.class);
     if (socket != null && socket.open) {

@@ -10,7 +10,9 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.util.List;
 
-/** No packet that a client may send first begins with the G of {@code GET}. */
+/**
+ * Detects a WebSocket handshake by its first byte: no valid first MQTT packet begins with the G of {@code GET}.
+ */
 final class WebSocketDetector extends ByteToMessageDecoder {
 
   private static final int LONGEST_HEAD = 16 * 1024;

@@ -1,7 +1,5 @@
 /**
- * MQTT 3.1.1 and 5.0 on one port, plain, with TLS and in WebSockets. This module has the
- * connections; sessions are those of {@code device-topics}. Start at {@code MqttProtocolProvider},
- * then read {@code Connection}.
+ * MQTT 3.1.1 and 5.0 on one port: plaintext, over TLS and over WebSocket. This module handles the connections; {@code device-topics} manages the sessions. Start at {@code MqttProtocolProvider}, then read {@link Connection}.
  */
 @NullMarked
 package io.escrowmq.protocol.mqtt;

@@ -15,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's certificate and key, as they are in their files. New ones are for connections that
- * begin later; those that are open go on with what they began with. Thread-safe.
+ * Holds the TLS context for the server's certificate and key, and reloads it when their files change. Only new connections use a reloaded context. Thread-safe.
  */
 public final class Certificates {
   private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
@@ -26,9 +25,8 @@ public final class Certificates {
 
   /**
    * Reads the files; blocks.
-   *
-   * @param protocol adds what a protocol needs
-   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if they cannot be used
+   * @param protocol applies the protocol's TLS configuration
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} if the files cannot be used
    */
   public Certificates(TlsFiles files, UnaryOperator<SslContextBuilder> protocol) {
     this.files = files;
@@ -61,12 +59,16 @@ public final class Certificates {
     threads.everyBlocking(files.reloadInterval(), this::refresh);
   }
 
-  /** For connections that begin now. */
+  /**
+   * Returns the context for new connections.
+   */
   public SslContext current() {
     return contexts.current();
   }
 
-  /** Looks whether the files changed; blocks. What cannot be used is said once and left alone. */
+  /**
+   * Reloads the files if they have changed; blocks. Unusable files are logged once and ignored.
+   */
   public void refresh() {
     switch (contexts.refresh()) {
       case SAME -> {}

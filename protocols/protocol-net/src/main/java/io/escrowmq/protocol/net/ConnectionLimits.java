@@ -24,12 +24,11 @@ public final class ConnectionLimits extends ChannelInboundHandlerAdapter {
   private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
 
   /**
-   * For all connections of a listener.
-   *
-   * @param most of them all
-   * @param mostPerAddress of them from one address
-   * @param refused is called for each that is closed
-   * @param prefix of the protocol's settings, for example {@code escrowmq.remoting}
+   * Creates the handler that all connections of a listener share.
+   * @param most the maximum number of connections
+   * @param mostPerAddress the maximum number of connections from one address
+   * @param refused called for each rejected connection
+   * @param prefix the prefix of the protocol's settings, for example {@code escrowmq.remoting}
    */
   public ConnectionLimits(
       int most, int mostPerAddress, PeerFaults faults, Runnable refused, String prefix) {
@@ -40,7 +39,9 @@ public final class ConnectionLimits extends ChannelInboundHandlerAdapter {
     this.prefix = prefix;
   }
 
-  /** How many there are now. */
+  /**
+   * Returns the number of open connections.
+   */
   public int connections() {
     return total.get();
   }

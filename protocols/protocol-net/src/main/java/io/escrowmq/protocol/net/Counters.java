@@ -6,15 +6,16 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How often things have happened since the start, for metrics. Thread-safe.
- *
- * @param <E> what is counted: {@code CALLS_REFUSED} is the figure {@code calls-refused-total}
+ * Counts events since startup, for metrics. Thread-safe.
+ * @param <E> the events; {@code CALLS_REFUSED} becomes the statistic {@code calls-refused-total}
  */
 public final class Counters<E extends Enum<E>> {
 
   private final Map<E, LongAdder> counts;
 
-  /** Nothing has happened. */
+  /**
+   * Creates counters that start at zero.
+   */
   public Counters(Class<E> events) {
     this.counts = new EnumMap<>(events);
     for (E event : events.getEnumConstants()) {
@@ -22,7 +23,9 @@ public final class Counters<E extends Enum<E>> {
     }
   }
 
-  /** It has happened once more. */
+  /**
+   * Increments the counter of an event.
+   */
   public void count(E event) {
     LongAdder count = counts.get(event);
     if (count != null) {
@@ -30,7 +33,9 @@ public final class Counters<E extends Enum<E>> {
     }
   }
 
-  /** Adds the figures, in the order of the constants. */
+  /**
+   * Adds the counters to the statistics, in the order of the enum constants.
+   */
   public void addTo(Map<String, Long> statistics) {
     counts.forEach((event, count) ->
         statistics.put(

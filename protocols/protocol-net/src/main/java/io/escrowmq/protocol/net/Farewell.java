@@ -9,17 +9,13 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 
 /**
- * The end of a connection whose peer may still be sending. Closing a socket with unread input makes
- * TCP reset it, and a reset discards answers that are still under way; the peer would not learn
- * what became of requests that were carried out. So the server ends its own direction behind the
- * last answer, and reads and drops what comes until the peer closes.
+ * Gracefully closes a connection whose peer may still be sending. Closing a socket with unread input causes a TCP reset, which discards responses in transit, so the peer would not learn the outcome of executed requests. The server therefore shuts down its output after the last response, and discards input until the peer closes.
  */
 public final class Farewell extends ChannelInboundHandlerAdapter {
   private Farewell() {}
 
   /**
-   * Ends the sending direction behind what was written. Whoever calls this closes the channel after
-   * a while. On the event loop only.
+   * Shuts down the output after all pending writes. The caller must close the channel after a timeout. Call on the event loop only.
    */
   public static void say(Channel channel) {
     channel.pipeline().addFirst("farewell", new Farewell());

@@ -7,20 +7,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Memory for frames that have begun to arrive and are not dealt with, of all connections of this
- * process. So that nobody can take it all, connections that nobody known has used yet share one
- * half, and one address gets at most half of what is there for it. One frame always fits.
- * Thread-safe.
+ * Limits the memory for partially received and unprocessed frames across all connections of this process. So that no peer can exhaust it, unauthenticated connections share one half, and one address gets at most half of the memory available to it. One frame always fits. Thread-safe.
  */
 public final class FrameMemory {
 
-  /** Frames up to this size are not counted: a connection holds that much anyway. */
+  /**
+   * Frames up to this size are not counted, because a connection uses that much memory anyway.
+   */
   public static final int SMALL_BYTES = 4 * 1024;
 
   private final Pool all = new Pool();
   private final Pool strangers = new Pool();
 
-  /** Bytes taken of a common limit. */
+  /**
+   * The bytes reserved against a common limit.
+   */
   private static final class Pool {
     private final Map<InetAddress, Long> byAddress = new HashMap<>();
     private long taken;
@@ -38,7 +39,9 @@ public final class FrameMemory {
     }
   }
 
-  /** One listener's view, with what its connections hold. Thread-safe. */
+  /**
+   * One listener's view of the memory, which tracks the reservations of that listener's connections. Thread-safe.
+   */
   public final class Part {
     private final long most;
     private final AtomicLong held = new AtomicLong();
@@ -47,22 +50,25 @@ public final class FrameMemory {
       this.most = most;
     }
 
-    /** Bytes that unfinished frames of this listener take. */
+    /**
+     * Returns the bytes reserved for the incomplete frames of this listener.
+     */
     public long heldBytes() {
       return held.get();
     }
 
     /**
-     * The share of a new connection.
-     *
-     * @param known whether somebody known has used it
+     * Creates the reservation of a new connection.
+     * @param known whether the connection has been authenticated
      */
     public Share share(InetAddress from, BooleanSupplier known) {
       return new Share(this, from, known);
     }
   }
 
-  /** What one connection, or one call, has. One thread at a time. */
+  /**
+   * The memory reserved by one connection or call. For one thread at a time.
+   */
   public final class Share {
     private final Part part;
     private final InetAddress from;
@@ -76,19 +82,25 @@ public final class FrameMemory {
       this.known = known;
     }
 
-    /** Has at least so much from now on; false if there is no room, and nothing changed. */
+    /**
+     * Grows the reservation to at least the given size. Returns false, and changes nothing, if there is not enough memory.
+     */
     public boolean hold(long bytes) {
       return bytes <= Math.max(held, SMALL_BYTES) || exchange(this, bytes);
     }
 
-    /** Keeps at most so much and gives the rest back. */
+    /**
+     * Shrinks the reservation to at most the given size.
+     */
     public void keep(long bytes) {
       if (bytes < held) {
         boolean _ = exchange(this, bytes <= SMALL_BYTES ? 0 : bytes);
       }
     }
 
-    /** Gives everything back. */
+    /**
+     * Releases the whole reservation.
+     */
     public void free() {
       if (held > 0) {
         boolean _ = exchange(this, 0);
@@ -105,9 +117,8 @@ public final class FrameMemory {
   }
 
   /**
-   * The view of a listener.
-   *
-   * @param most bytes for all connections of the process together
+   * Creates the view of a listener.
+   * @param most the limit in bytes for all connections of the process together
    */
   public Part part(long most) {
     return new Part(most);

@@ -8,12 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Those of a protocol that servers have beside RocketMQ's first one. What operators did not say
- * about them follows from what they said about that, so that a server that has served only that one
- * goes on as before. The protocol has the options {@code port}, {@code tls-certificate} and {@code
- * tls-key}.
- *
- * @param protocol its id
+ * Derives the listener options of a protocol that is served in addition to RocketMQ's remoting protocol. Unset options follow from the remoting settings, so that a server that has served only remoting keeps working unchanged. The protocol must have the options {@code port}, {@code tls-certificate} and {@code tls-key}.
+ * @param protocol the id of the protocol
  */
 public record LaterListeners(String protocol) {
 
@@ -23,7 +19,9 @@ public record LaterListeners(String protocol) {
   private static final String CERTIFICATE = "tls-certificate";
   private static final String KEY = "tls-key";
 
-  /** The options of one listener; may be changed. */
+  /**
+   * Returns the options of one listener, as a mutable map.
+   */
   public Map<String, String> options(ListenerPlace place, ServerPlan plan) {
     Map<String, String> options = new HashMap<>(plan.of(protocol));
     Optional<String> port = port(plan);
@@ -50,8 +48,7 @@ public record LaterListeners(String protocol) {
   }
 
   /**
-   * Whether the server is several brokers to its clients, and nobody said where those of this
-   * protocol reach them: a port that happens to be taken would hide a part of each topic.
+   * Returns whether the server appears as several brokers and this protocol has no configured port. A default port that happens to be in use would then hide part of each topic.
    */
   public boolean lacksPort(ServerPlan plan) {
     return plan.isOn(protocol) && plan.severalBrokers() && port(plan).isEmpty();

@@ -3,8 +3,7 @@ package io.escrowmq.protocol.net;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 
 /**
- * A protocol that servers have beside RocketMQ's first one: it says who makes each call, and the
- * broker's own address is not one of its ports.
+ * A protocol that is served in addition to RocketMQ's remoting protocol. It identifies the caller of each call, and the broker's own address is not one of its ports.
  */
 public interface LaterProvider extends ProtocolProvider {
 

@@ -15,12 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Who works for a listener: event loops for its connections, and a virtual thread for each task
- * that blocks. Thread-safe.
+ * The threads of a listener: event loops for its connections, and a virtual thread for each blocking task. Thread-safe.
  */
 public final class ListenerThreads implements AutoCloseable {
 
-  /** So long a connection that ends stays open for a peer that has not read all answers. */
+  /**
+   * How long a closing connection stays open for a peer that has not read all responses.
+   */
   public static final Duration LAST_BYTES = Duration.ofSeconds(2);
 
   private final EventLoopGroup loops;
@@ -42,22 +43,30 @@ public final class ListenerThreads implements AutoCloseable {
             Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 
-  /** A socket to listen with, for these event loops. */
+  /**
+   * Creates a server socket channel that matches these event loops.
+   */
   static ServerChannel newListener() {
     return Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
   }
 
-  /** For connections. */
+  /**
+   * Returns the event loops for connections.
+   */
   public EventLoopGroup loops() {
     return loops;
   }
 
-  /** For tasks that may block. */
+  /**
+   * Returns the executor for tasks that may block.
+   */
   public ExecutorService blocking() {
     return blocking;
   }
 
-  /** What peers do wrong, told in lines of a log. */
+  /**
+   * Creates a rate-limited log of peer faults.
+   */
   PeerFaults faults(Consumer<String> log) {
     return new PeerFaults(log, this::atPeriodEnd);
   }
@@ -68,24 +77,30 @@ public final class ListenerThreads implements AutoCloseable {
     }
   }
 
-  /** Runs a task on an event loop, again and again. It must not block. */
+  /**
+   * Runs a task periodically on an event loop. The task must not block.
+   */
   public void every(Duration time, Runnable task) {
     long ms = time.toMillis();
     var _ = loops.scheduleWithFixedDelay(task, ms, ms, TimeUnit.MILLISECONDS);
   }
 
-  /** The same for a task that may block. */
+  /**
+   * Runs a task periodically on a virtual thread. The task may block.
+   */
   public void everyBlocking(Duration time, Runnable task) {
     every(time, () -> blocking.execute(task));
   }
 
-  /** Ends them, once the connections are closed. */
+  /**
+   * Stops the threads. Call after the connections are closed.
+   */
   @Override
   public void close() {
     loops
         .shutdownGracefully(0, LAST_BYTES.toMillis(), TimeUnit.MILLISECONDS)
         .awaitUninterruptibly();
-    // Last: the end of a connection is itself a task, it tells the broker.
+    // Stopped last, because closing a connection submits a task that notifies the broker.
     blocking.shutdown();
     try {
       if (!blocking.awaitTermination(LAST_BYTES.toMillis(), TimeUnit.MILLISECONDS)) {

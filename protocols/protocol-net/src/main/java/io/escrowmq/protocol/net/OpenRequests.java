@@ -5,7 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Requests that are not answered yet, and the wait for the last one when a server stops. */
+/**
+ * Counts the requests that have not been answered yet, so that a stopping server can wait for them.
+ */
 public final class OpenRequests {
 
   private final AtomicLong count = new AtomicLong();
@@ -13,15 +15,21 @@ public final class OpenRequests {
   private final Condition none = lock.newCondition();
   private volatile boolean closed;
 
-  /** There are none. */
+  /**
+   * Creates a counter with no open requests.
+   */
   public OpenRequests() {}
 
-  /** One more. Whether it may go on is to be asked after this, so that a wait does not miss it. */
+  /**
+   * Counts a new request. Check {@link #isClosed} only after this call, so that {@link #awaitNone} cannot miss the request.
+   */
   public void began() {
     count.incrementAndGet();
   }
 
-  /** One of them was answered, or its client is gone. */
+  /**
+   * Records that a request was answered, or that its client has disconnected.
+   */
   public void ended() {
     if (count.decrementAndGet() == 0 && closed) {
       lock.lock();
@@ -33,22 +41,30 @@ public final class OpenRequests {
     }
   }
 
-  /** How many there are. */
+  /**
+   * Returns the number of open requests.
+   */
   public long count() {
     return count.get();
   }
 
-  /** Whether no further request is let in. */
+  /**
+   * Returns whether new requests are to be rejected.
+   */
   public boolean isClosed() {
     return closed;
   }
 
-  /** Lets no further request in. */
+  /**
+   * Stops admitting new requests.
+   */
   public void close() {
     closed = true;
   }
 
-  /** Waits until those inside are answered; false if the time is over before. */
+  /**
+   * Waits until all open requests are answered. Returns false on timeout.
+   */
   public boolean awaitNone(Duration atMost) throws InterruptedException {
     long leftNanos = atMost.toNanos();
     lock.lock();

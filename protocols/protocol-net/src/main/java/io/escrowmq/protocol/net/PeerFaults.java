@@ -9,20 +9,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Log lines about connections closed and requests refused for what their peers did. Anyone who can
- * connect can cause them, so their number is bounded: the first of a kind is told at once, those
- * that follow within a period together at its end. Thread-safe.
+ * Logs connections that are closed and requests that are rejected through the fault of a peer. Any peer can cause such lines, so they are rate-limited: the first fault of a kind is logged immediately, and further faults within a period are summarized at its end. Thread-safe.
  */
 public final class PeerFaults {
-  /** How long the ones that follow a first are collected. */
+  /**
+   * The period for which further faults of a kind are collected.
+   */
   public static final Duration PERIOD = Duration.ofMinutes(1);
 
-  /** What is told apart. */
+  /**
+   * The kinds of faults, which are rate-limited separately.
+   */
   public enum Kind {
     MALFORMED("Connection", "closed", "malformed input"),
     TLS("Connection", "closed", "TLS"),
     LIMIT("Connection", "closed", "the connection limits"),
-    ACCESS("Request", "refused", "missing rights");
+    ACCESS("Request", "refused", "missing permissions");
 
     private final String thing;
     private final String fate;
@@ -39,13 +41,14 @@ public final class PeerFaults {
   private final Consumer<Runnable> atPeriodEnd;
   private final Map<Kind, Following> collected = new EnumMap<>(Kind.class);
 
-  /** Those that followed the first of a period. */
+  /**
+   * The faults that followed the first of a period.
+   */
   private record Following(long count, String last) {}
 
   /**
-   * Nothing told yet.
-   *
-   * @param log takes a line
+   * Creates an empty log.
+   * @param log receives each line
    * @param atPeriodEnd runs a task one {@link #PERIOD} later
    */
   public PeerFaults(Consumer<String> log, Consumer<Runnable> atPeriodEnd) {
@@ -53,7 +56,9 @@ public final class PeerFaults {
     this.atPeriodEnd = atPeriodEnd;
   }
 
-  /** A connection is closed, or a request refused. */
+  /**
+   * Reports a closed connection or a rejected request.
+   */
   public void report(Kind kind, @Nullable SocketAddress peer, @Nullable String why) {
     String what = "from " + peer + " " + kind.fate + ": " + why;
     synchronized (this) {

@@ -12,12 +12,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Where and how a protocol listens whose clients may be browsers, and which borrows its certificate
- * as {@link LaterListeners} says.
- *
- * @param certificate present where connections are encrypted
- * @param plain whether connections may do without encryption
- * @param allowedHosts names by which browsers may call the server
+ * The listener settings of a protocol whose clients may be browsers, and which inherits its certificate as described in {@link LaterListeners}.
+ * @param certificate present if connections can be encrypted
+ * @param plain whether unencrypted connections are allowed
+ * @param allowedHosts the host names by which browsers may address the server
  */
 public record PortSettings(
     String bindAddress,
@@ -36,9 +34,7 @@ public record PortSettings(
       StorageOption.choice(
               "tls",
               TlsMode.class,
-              "`off`: no TLS. `permissive`: with and without TLS on the same port. `enforced`:"
-                  + " connections without TLS are refused. Unless it is enforced, only this machine"
-                  + " reaches the port, see `allow-insecure-bind`.")
+              "`off`: no TLS. `permissive`: with and without TLS on the same port." + " `enforced`: connections without TLS are refused. Unless TLS is enforced," + " the port is reachable only from this machine, see `allow-insecure-bind`.")
           .ifUnset("`enforced` with a certificate, else `off`");
 
   private static final StorageOption CERTIFICATE =
@@ -46,10 +42,9 @@ public record PortSettings(
           .ifUnset(OTHER_CERTIFICATE);
 
   /**
-   * All options of such a protocol, in the order of the manual.
-   *
-   * @param hosts what {@link #ALLOWED_HOSTS} means for it
-   * @param own those that only it has
+   * Returns all options of such a protocol, in the order of the manual.
+   * @param hosts the protocol's description of {@link #ALLOWED_HOSTS}
+   * @param own the options that are specific to the protocol
    */
   public static List<StorageOption> options(
       StorageOption port, String hosts, StorageOption... own) {
@@ -68,9 +63,8 @@ public record PortSettings(
   }
 
   /**
-   * Reads them.
-   *
-   * @param protocol its id
+   * Parses the settings.
+   * @param protocol the id of the protocol
    */
   public static PortSettings parse(
       String protocol, ProtocolSettings settings, ProtocolOptions options, StorageOption port) {
@@ -89,12 +83,16 @@ public record PortSettings(
             .toList());
   }
 
-  /** Who has a certificate wants it used. */
+  /**
+   * TLS is enforced by default if a certificate is configured.
+   */
   private static TlsMode tls(ProtocolOptions options) {
     return options.tls(options.hasCertificate() ? TlsMode.ENFORCED : TlsMode.OFF);
   }
 
-  /** Whether nobody on the way can read or change what clients send. */
+  /**
+   * Returns whether TLS is enforced, so that client traffic cannot be read or modified in transit.
+   */
   public static boolean isEncrypted(ProtocolOptions options) {
     return tls(options) == TlsMode.ENFORCED;
   }
@@ -105,9 +103,8 @@ public record PortSettings(
   }
 
   /**
-   * What web pages may do at this port.
-   *
-   * @param asksWho whether users log in
+   * Returns the rules for requests from web pages to this port.
+   * @param asksWho whether authentication is enabled
    */
   public PageRules pages(boolean asksWho) {
     return new PageRules(

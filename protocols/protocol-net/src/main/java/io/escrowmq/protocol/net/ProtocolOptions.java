@@ -12,16 +12,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A protocol's options, read with errors that name the setting.
- *
- * @param prefix of the settings, for example {@code escrowmq.remoting}
+ * Reads a protocol's options, with errors that name the setting.
+ * @param prefix the prefix of the settings, for example {@code escrowmq.remoting}
  */
 public record ProtocolOptions(String prefix, Map<String, String> values) {
 
-  /** Threads that read and write sockets: tests choose how many, operators do not. */
+  /**
+   * The number of I/O threads. Tests set this option; operators do not.
+   */
   private static final String EVENT_LOOPS = "event-loops";
 
-  /** Refuses options that the protocol does not have. */
+  /**
+   * Rejects options that are not in the given list.
+   */
   public void refuseUnknown(List<String> known) {
     for (String key : values.keySet()) {
       if (!known.contains(key)) {
@@ -33,18 +36,24 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     }
   }
 
-  /** The same for a protocol that publishes what it has. */
+  /**
+   * Rejects options that the protocol does not publish.
+   */
   public void refuseUnpublished(List<StorageOption> published) {
     refuseUnknown(
         Stream.concat(published.stream().map(StorageOption::key), Stream.of(EVENT_LOOPS)).toList());
   }
 
-  /** A text. */
+  /**
+   * Returns a string value.
+   */
   public String text(String key, String absent) {
     return values.getOrDefault(key, absent).strip();
   }
 
-  /** True or false. */
+  /**
+   * Returns a boolean value.
+   */
   public boolean flag(String key, boolean absent) {
     return switch (text(key, Boolean.toString(absent))) {
       case "true" -> true;
@@ -53,17 +62,23 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     };
   }
 
-  /** The same with the standard of the option. */
+  /**
+   * Returns a boolean value, or the option's default.
+   */
   public boolean flag(StorageOption option) {
     return flag(option.key(), Boolean.parseBoolean(option.standard()));
   }
 
-  /** The same with the standard of the option. */
+  /**
+   * Returns an integer within bounds, or the option's default.
+   */
   public int number(StorageOption option, int least, int most) {
     return number(option.key(), Integer.parseInt(option.standard()), least, most);
   }
 
-  /** A whole number within bounds. */
+  /**
+   * Returns an integer within bounds.
+   */
   public int number(String key, int absent, int least, int most) {
     String text = text(key, Integer.toString(absent));
     try {
@@ -77,17 +92,23 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     throw bad(key, "a whole number from " + least + " to " + most);
   }
 
-  /** The same with the standard of the option. */
+  /**
+   * Returns a size in bytes, or the option's default.
+   */
   public int size(StorageOption option) {
     return (int) size(option.key(), Integer.parseInt(option.standard()));
   }
 
-  /** A number of bytes, from 4 KiB to 1 GiB. */
+  /**
+   * Returns a size in bytes, from 4 KiB to 1 GiB.
+   */
   public long size(String key, int absent) {
     return size(key, absent, 1 << 30);
   }
 
-  /** A number of bytes, from 4 KiB. */
+  /**
+   * Returns a size in bytes, from 4 KiB to the given maximum.
+   */
   public long size(String key, long absent, long most) {
     String text = text(key, Long.toString(absent)).toUpperCase(Locale.ROOT);
     int shift = text.endsWith("KB") ? 10 : text.endsWith("MB") ? 20 : 0;
@@ -103,12 +124,16 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     throw bad(key, "a size from 4KB to " + (most >> 20) + "MB");
   }
 
-  /** The same with the standard of the option. */
+  /**
+   * Returns a positive duration, or the option's default.
+   */
   public Duration duration(StorageOption option) {
     return duration(option.key(), Duration.ofMillis(Long.parseLong(option.standard())));
   }
 
-  /** A time above zero; a number without a unit is milliseconds. */
+  /**
+   * Returns a positive duration; a number without a unit means milliseconds.
+   */
   public Duration duration(String key, Duration absent) {
     String text = text(key, absent.toString());
     try {
@@ -127,7 +152,9 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     throw bad(key, "a time above zero");
   }
 
-  /** Whether connections are encrypted. */
+  /**
+   * Returns the TLS mode.
+   */
   public TlsMode tls(TlsMode absent) {
     return switch (text("tls", absent.name().toLowerCase(Locale.ROOT))) {
       case "off" -> TlsMode.OFF;
@@ -143,9 +170,8 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
   }
 
   /**
-   * The server's certificate, which has to be set.
-   *
-   * @param what lacks something if one of the two files is not set
+   * Returns the server's certificate files, both of which must be set.
+   * @param what the feature to name in the error if a file is not set
    */
   public TlsFiles certificate(String what) {
     String certificate = text("tls-certificate", "");
@@ -153,18 +179,22 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     if (certificate.isEmpty() || key.isEmpty()) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          what + " is configured in part only",
+          what + " is only partially configured",
           "Set both " + prefix + ".tls-certificate and " + prefix + ".tls-key to PEM files");
     }
     return new TlsFiles(certificate, key, duration(ListenerOptions.TLS_RELOAD_INTERVAL));
   }
 
-  /** Threads that read and write sockets. */
+  /**
+   * Returns the number of I/O threads.
+   */
   public int eventLoops() {
     return number(EVENT_LOOPS, Math.min(8, Runtime.getRuntime().availableProcessors()), 1, 256);
   }
 
-  /** The refusal of a value. */
+  /**
+   * Returns the error for an invalid value.
+   */
   public BrokerException bad(String key, String wanted) {
     return bad(key, wanted, null);
   }

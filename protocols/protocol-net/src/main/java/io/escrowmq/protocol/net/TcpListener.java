@@ -137,7 +137,7 @@ public final class TcpListener implements AutoCloseable {
           public void channelRead(ChannelHandlerContext context, Object accepted) {
             Channel connection = (Channel) accepted;
             if (connection.remoteAddress() == null) {
-              // Reset by the peer before it was accepted.
+              // The peer reset the connection before it was accepted.
               connection.unsafe().closeForcibly();
               return;
             }
@@ -162,7 +162,7 @@ public final class TcpListener implements AutoCloseable {
               @Override
               protected void initChannel(Channel connection) {
                 if (connection.remoteAddress() == null) {
-                  // Reset by the peer before it was accepted.
+                  // The peer reset the connection before it was accepted.
                   var _ = connection.close();
                   return;
                 }
@@ -233,7 +233,7 @@ public final class TcpListener implements AutoCloseable {
     stopAccepting();
     try {
       if (!traffic.requests().awaitNone(timeout)) {
-        log.warn("Requests were still unanswered after {} ms of draining", timeout.toMillis());
+        log.warn("Requests were still in flight after draining for {} ms", timeout.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

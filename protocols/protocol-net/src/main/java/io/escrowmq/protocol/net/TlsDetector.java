@@ -11,8 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at the first byte of a connection: 0x16 begins a TLS handshake, anything else is plain.
- * Both can be served on the same port.
+ * Detects TLS by the first byte of a connection: 0x16 begins a TLS handshake, and anything else is plaintext. Both can be served on the same port.
  */
 public final class TlsDetector extends ByteToMessageDecoder {
 
@@ -26,11 +25,10 @@ public final class TlsDetector extends ByteToMessageDecoder {
   private final Duration patience;
 
   /**
-   * For one connection.
-   *
-   * @param tls null refuses TLS
-   * @param required whether anything else is refused
-   * @param prefix of the protocol's settings, for example {@code escrowmq.remoting}
+   * Creates the handler for one connection.
+   * @param tls null to reject TLS
+   * @param required whether plaintext is rejected
+   * @param prefix the prefix of the protocol's settings, for example {@code escrowmq.remoting}
    */
   public TlsDetector(
       @Nullable Supplier<SslContext> tls, boolean required, PeerFaults faults, String prefix) {
@@ -38,9 +36,8 @@ public final class TlsDetector extends ByteToMessageDecoder {
   }
 
   /**
-   * The same for a protocol whose clients come all at once, and wait for each other's handshakes.
-   *
-   * @param patience for how long a handshake may go on
+   * Creates the handler with a custom timeout, for a protocol whose clients connect in bursts and so delay each other's handshakes.
+   * @param patience the handshake timeout
    */
   public TlsDetector(
       @Nullable Supplier<SslContext> tls,

@@ -3,10 +3,9 @@ package io.escrowmq.protocol.net;
 import java.time.Duration;
 
 /**
- * Where a server's certificate and its key are.
- *
- * @param certificate file with the chain, PEM
- * @param key file with the key, PEM: PKCS#8 without a password
- * @param reloadInterval how often to look whether the files changed
+ * The locations of a server's certificate and key.
+ * @param certificate the PEM file with the certificate chain
+ * @param key the PEM file with the key, in PKCS#8 without a password
+ * @param reloadInterval how often to check the files for changes
  */
 public record TlsFiles(String certificate, String key, Duration reloadInterval) {}

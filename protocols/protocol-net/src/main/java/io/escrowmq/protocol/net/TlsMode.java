@@ -9,7 +9,9 @@ public enum TlsMode {
   PERMISSIVE,
   ENFORCED;
 
-  /** Whether a protocol's options say that clients have to encrypt. */
+  /**
+   * Returns whether a protocol's options enforce TLS.
+   */
   public static boolean isEnforced(Map<String, String> options) {
     return "enforced".equals(options.get("tls"));
   }

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * Answers that clients have not taken yet, of all connections together. Each connection has its own
- * bound, but there may be thousands: when all of them hold too much memory, those that take nothing
- * are closed, the one with most first. {@link #look} is for one thread at a time.
+ * Limits the memory of unsent responses across all connections. Each connection has its own limit, but there may be thousands of connections. When the total is too large, connections are closed: stalled ones first, and the largest backlog first. {@link #look} is for one thread at a time.
  */
 public final class UnsentAnswers {
-  /** Time between two looks: who takes nothing in it does not read. */
+  /**
+   * The interval between checks. A connection whose backlog does not shrink in this interval counts as stalled.
+   */
   public static final Duration ROUND = Duration.ofSeconds(1);
 
   private final Iterable<Channel> connections;
@@ -27,21 +27,21 @@ public final class UnsentAnswers {
   private volatile long held;
 
   /**
-   * How much there may be.
-   *
-   * @param most bytes for all connections together
-   * @param source what an operator changes it by, for example the name of a setting
+   * The memory limit.
+   * @param most the bytes for all connections together
+   * @param source how an operator changes the limit, for example the name of a setting
    */
   public record Bound(long most, String source) {}
 
-  /** A connection with unsent answers. */
+  /**
+   * A connection with unsent responses.
+   */
   private record Debt(Channel channel, long bytes, boolean stalled) {}
 
   /**
-   * Nothing looked at yet.
-   *
-   * @param unsent bytes that a connection's client has not taken yet
-   * @param closed is called for each connection that is closed
+   * Creates the limiter.
+   * @param unsent returns the bytes that a connection's client has not read yet
+   * @param closed called for each connection that is closed
    */
   public UnsentAnswers(
       Iterable<Channel> connections,
@@ -56,12 +56,16 @@ public final class UnsentAnswers {
     this.faults = faults;
   }
 
-  /** Bytes at the last look. */
+  /**
+   * Returns the total unsent bytes at the last check.
+   */
   public long heldBytes() {
     return held;
   }
 
-  /** Sums up, and closes what has to be closed. */
+  /**
+   * Sums the unsent bytes, and closes connections until the total is within the limit.
+   */
   public void look() {
     Map<Channel, Long> now = new HashMap<>();
     List<Debt> debts = new ArrayList<>();
@@ -94,8 +98,7 @@ public final class UnsentAnswers {
     faults.report(
         PeerFaults.Kind.LIMIT,
         debt.channel().remoteAddress(),
-        ("it has not read %s bytes of answers, and those of all connections take more than"
-                + " %s bytes (%s)")
+        ("it has not read %s bytes of responses, and the unsent responses of all connections" + " exceed %s bytes (%s)")
             .formatted(debt.bytes(), bound.most(), bound.source()));
     var _ = debt.channel().close();
   }

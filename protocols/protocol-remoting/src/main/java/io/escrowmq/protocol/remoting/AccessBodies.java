@@ -28,7 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Users and access control lists as the official tools read and write them. */
+/**
+ * Converts users and access control lists to and from the JSON of RocketMQ's admin tools.
+ */
 final class AccessBodies {
   private static final String SUBJECT = "User:";
 
@@ -42,13 +44,17 @@ final class AccessBodies {
         Objects.requireNonNullElse(status(root), User.Status.ENABLED));
   }
 
-  /** Null if the tool does not say it. */
+  /**
+   * Returns the user type, or null if the request does not specify one.
+   */
   static User.@Nullable Type type(JsonObject root) {
     String text = root.textOr("userType", "");
     return text.isEmpty() ? null : one(text, User.Type.values(), User.Type::label, "user type");
   }
 
-  /** Null if the tool does not say it. */
+  /**
+   * Returns the user status, or null if the request does not specify one.
+   */
   static User.@Nullable Status status(JsonObject root) {
     String text = root.textOr("userStatus", "");
     return text.isEmpty()
@@ -56,7 +62,9 @@ final class AccessBodies {
         : one(text, User.Status.values(), User.Status::label, "user status");
   }
 
-  /** The name in {@code User:name}. */
+  /**
+   * Returns the user name from the {@code subject} field, which has the form {@code User:name}.
+   */
   static String subject(Fields fields) {
     String subject = fields.text("subject");
     if (!subject.regionMatches(true, 0, SUBJECT, 0, SUBJECT.length())

@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Users and access control lists as the official tools see them (RocketMQ's ACL 2.0). Blocks. */
+/**
+ * Handles admin requests for users and access control lists (RocketMQ's ACL 2.0). Blocking.
+ */
 final class AccessTools {
   private final BrokerServices services;
 
@@ -29,7 +31,9 @@ final class AccessTools {
     this.services = services;
   }
 
-  /** Null if it is not about access. */
+  /**
+   * Returns the response, or null if this is not a user or ACL request.
+   */
   @Nullable Answer answer(Fields ask) {
     return switch (ask.code()) {
       case RequestCodes.AUTH_CREATE_USER -> {
@@ -69,7 +73,9 @@ final class AccessTools {
     return services.authority().acls();
   }
 
-  /** Never where nobody is asked who they are. */
+  /**
+   * Whether responses include secrets. Always false if authentication is disabled.
+   */
   private boolean showsSecrets() {
     return services.authority().enforced() && users().secretsReadable();
   }
@@ -91,7 +97,9 @@ final class AccessTools {
             .toList());
   }
 
-  /** Another secret, type or status; what the tool does not name stays. */
+  /**
+   * Updates a user's secret, type or status. Values that the request omits are unchanged.
+   */
   private Answer change(String name, JsonObject wish) {
     String secret = wish.textOr("password", "");
     User.Type type = AccessBodies.type(wish);
@@ -116,10 +124,12 @@ final class AccessTools {
   private static Answer noSuchUser(String name) {
     return Answer.refusal(
         ResponseCodes.USER_NOT_EXIST,
-        "there is no user " + name + ". Create it first (mqadmin createUser), or check the name");
+        "user " + name + " does not exist. Create the user first (mqadmin createUser), or check the name");
   }
 
-  /** Entries that take the place of those about the same resources. */
+  /**
+   * Adds entries to a user's ACL, replacing existing entries for the same resources.
+   */
   private Answer put(String user, Map<Policy, List<PolicyEntry>> entries) {
     services.authority().requireRole(Role.ADMIN);
     if (users().find(user).isEmpty()) {
@@ -133,7 +143,9 @@ final class AccessTools {
     return Answer.success();
   }
 
-  /** Entries about these resources away; all of both policies if none is named. */
+  /**
+   * Deletes the entries for the given resources. If no resource is given, deletes all entries of both policies.
+   */
   private Answer delete(String user, Policy policy, List<ResourcePattern> resources) {
     services.authority().requireRole(Role.ADMIN);
     Optional<Acl> found = acls().find(user);

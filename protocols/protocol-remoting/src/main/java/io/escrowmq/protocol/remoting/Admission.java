@@ -15,8 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who makes the requests of a connection, and hands them to a dispatcher that may do what
- * that user may do. On the connection's event loop only, but for {@link #caller}.
+ * Authenticates the requests of one connection and provides a dispatcher that has the permissions of the authenticated user. Confined to the connection's event loop, except for {@link #caller}.
  */
 final class Admission {
   private final RemotingNode node;
@@ -24,10 +23,14 @@ final class Admission {
   private final boolean enforced;
   private final Signatures signatures;
 
-  /** Who signed the last request that was let in; null before that, and where nobody is asked. */
+  /**
+   * The signer of the last authenticated request. Null before the first such request, and if authentication is disabled.
+   */
   private volatile @Nullable Caller caller;
 
-  /** For the caller. */
+  /**
+   * The dispatcher with the permissions of the current caller.
+   */
   private RequestDispatcher dispatcher;
 
   Admission(RemotingNode node, InetSocketAddress from) {
@@ -39,7 +42,9 @@ final class Admission {
     this.dispatcher = node.dispatcher();
   }
 
-  /** The refusal of a request that nobody signed who is known here; empty if it goes on. */
+  /**
+   * Verifies the signature of a request. Returns an error response unless a known user signed the request, or empty if processing may continue.
+   */
   Optional<Answer> authenticate(RemotingCommand command, ByteBuffer body) {
     if (!enforced) {
       return Optional.empty();
@@ -72,12 +77,16 @@ final class Admission {
     node.faults().report(PeerFaults.Kind.ACCESS, from, refusal);
   }
 
-  /** Who answers the request that was let in last. */
+  /**
+   * Returns the dispatcher for the last authenticated request.
+   */
   RequestDispatcher dispatcher() {
     return dispatcher;
   }
 
-  /** Who signed the last request that was let in; empty where nobody is asked. From any thread. */
+  /**
+   * Returns the signer of the last authenticated request, or empty if authentication is disabled. May be called from any thread.
+   */
   Optional<Caller> caller() {
     return Optional.ofNullable(caller);
   }

@@ -10,30 +10,32 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The groups that all heartbeats of one connection announced: the broker keeps them until the
- * connection closes, so together they are bounded as those of one heartbeat are. One thread at a
- * time.
+ * Tracks the group memberships that the heartbeats of one connection have registered. The broker keeps them until the connection closes, so their total is subject to the same limits as a single heartbeat. Not thread-safe.
  */
 final class Announced {
 
-  /** As much text as fits into one heartbeat. */
+  /**
+   * The maximum total text length, equal to what fits into one heartbeat.
+   */
   private static final long MOST_CHARACTERS = 1 << 20;
 
   private final Map<Membership, Size> memberships = new HashMap<>();
 
-  /** A client in a group. */
+  /**
+   * The membership of one client in one producer or consumer group.
+   */
   record Membership(String clientId, String group, boolean consumes) {}
 
-  /** What the broker keeps of a membership: itself and its subscriptions. */
+  /**
+   * The size of a membership in the broker: the number of entries (the group and its subscriptions) and their text length.
+   */
   private record Size(int number, long characters) {}
 
   /**
-   * Adds what a heartbeat says.
-   *
-   * @param most groups and subscriptions
-   * @return groups that the client announced before and no longer has, where there is no room for
-   *     them beside the new ones; the broker is to forget them
-   * @throws BrokerException if there is no room at all; nothing changed
+   * Registers the memberships of a heartbeat.
+   * @param most the maximum number of groups and subscriptions
+   * @return the client's earlier memberships that this heartbeat no longer lists, if they do not fit next to the new ones; the caller must unregister them from the broker
+   * @throws BrokerException if the limits are exceeded even without them; nothing is changed
    */
   List<Membership> add(Heartbeat beat, int most) {
     Map<Membership, Size> now = new HashMap<>();
@@ -60,7 +62,9 @@ final class Announced {
     return left;
   }
 
-  /** The client said itself that it left. */
+  /**
+   * Removes a membership after the client has unregistered from the group.
+   */
   void remove(Membership membership) {
     memberships.remove(membership);
   }
@@ -86,8 +90,7 @@ final class Announced {
     if (!fits(sizes, most)) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          ("client %s has %s groups and subscriptions on its connection, more than the %s"
-                  + " allowed, or more than %s characters of them")
+          ("client %s has %s groups and subscriptions on its connection, which exceeds the" + " limit of %s entries or %s characters")
               .formatted(clientId, number(sizes), most, MOST_CHARACTERS),
           "Spread them over several clients, or raise"
               + " escrowmq.remoting.max-subscriptions-per-client");

@@ -8,15 +8,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to say to a request, before it is bound to the request's number and header encoding.
- *
- * @param code response code
- * @param remark the reason of a failure, for people
- * @param fields header fields
- * @param body pieces of the body
- * @param release gives back what the body lies in; run exactly once, after encoding or instead of
- *     it
- * @param last whether the connection ends behind it
+ * The response to a request, before the request's opaque number and header encoding are applied.
+ * @param code the response code
+ * @param remark the human-readable reason for a failure
+ * @param fields the header fields
+ * @param body the buffers that make up the body
+ * @param release releases the memory of the body; run exactly once, whether or not the response is encoded
+ * @param last whether the connection is closed after this response
  */
 record Answer(
     int code,
@@ -35,7 +33,9 @@ record Answer(
     this(code, remark, fields, body, release, false);
   }
 
-  /** Without a body. */
+  /**
+   * Creates a response without a body.
+   */
   Answer(int code, @Nullable String remark, Map<String, String> fields) {
     this(code, remark, fields, List.of(), Answer::nothing);
   }
@@ -53,7 +53,9 @@ record Answer(
         ResponseCodes.SUCCESS, null, fields, List.of(ByteBuffer.wrap(body)), Answer::nothing);
   }
 
-  /** Success, with what {@link JsonWriter} makes of this. */
+  /**
+   * Returns a success response whose body is the given value, serialized by {@link JsonWriter}.
+   */
   static Answer json(Object body) {
     return json(Map.of(), body);
   }
@@ -66,11 +68,15 @@ record Answer(
     return new Answer(code, remark, Map.of());
   }
 
-  /** The same, and the client goes to another server with what it asks next. */
+  /**
+   * Returns a copy that closes the connection once sent, so that the client sends its next request to another server.
+   */
   Answer thenGoodbye() {
     return new Answer(code, remark, fields, body, release, true);
   }
 
-  /** For bodies that need no release. */
+  /**
+   * The release action for bodies that need no release.
+   */
   static void nothing() {}
 }

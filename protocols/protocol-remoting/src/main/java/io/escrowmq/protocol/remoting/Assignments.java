@@ -20,9 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which queues a member of a group reads, for members that leave it to the server, and whether it
- * pops or pulls them (source of the rules: Apache RocketMQ 5.x, request 400). An answer without a
- * list means: keep what you have. Blocks.
+ * Assigns queues to group members that use server-side rebalancing, and tells them whether to pop or pull (source of the rules: Apache RocketMQ 5.x, request 400). A response without a list tells the client to keep its current assignment. Blocking.
  */
 final class Assignments {
 
@@ -39,7 +37,9 @@ final class Assignments {
     this.routes = routes;
   }
 
-  /** Request 401. */
+  /**
+   * Handles request 401, which sets the request mode of a group for a topic.
+   */
   Answer set(JsonObject mode) {
     modes()
         .set(
@@ -51,7 +51,9 @@ final class Assignments {
     return Answer.success();
   }
 
-  /** Request 402. */
+  /**
+   * Handles request 402, which lists all request modes.
+   */
   Answer all() {
     Map<String, Map<String, Object>> byTopic = new LinkedHashMap<>();
     for (Mode mode : modes().all()) {
@@ -68,7 +70,9 @@ final class Assignments {
     return Answer.json(object("messageRequestModeMap", byTopic));
   }
 
-  /** Request 400. */
+  /**
+   * Handles request 400, which queries the assignment of a member.
+   */
   Answer of(JsonObject ask) {
     String group = ask.text("consumerGroup");
     String topic = ask.text("topic");
@@ -145,7 +149,9 @@ final class Assignments {
         .toList();
   }
 
-  /** As the client's own strategies of these names. */
+  /**
+   * Allocates queues in the same way as the client's AVG and AVG_BY_CIRCLE strategies.
+   */
   private static List<QueueRef> share(boolean inTurns, List<QueueRef> all, int self, int members) {
     if (self < 0) {
       return List.of();

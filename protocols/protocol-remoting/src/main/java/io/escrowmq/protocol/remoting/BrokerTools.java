@@ -18,9 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Figures and configuration of a broker under the names that RocketMQ's tools read. Names of
- * RocketMQ's inner parts that have no counterpart here (thread pool queues, dispatch, timers) say
- * 0: the tools fail where they are missing.
+ * Reports broker statistics and configuration under the names that RocketMQ's admin tools expect. Statistics of RocketMQ internals that have no counterpart here (thread pool queues, dispatch, timers) are reported as 0, because the tools fail if they are missing.
  */
 final class BrokerTools {
   private static final Rate NONE = new Rate(0, 0, 0);
@@ -48,7 +46,9 @@ final class BrokerTools {
     this.time = time;
   }
 
-  /** Answer to request 28. */
+  /**
+   * Handles request 28, which returns the runtime statistics.
+   */
   Answer runtime() {
     Operations operations = services.operations();
     Map<String, Long> figures = operations.statistics();
@@ -85,7 +85,9 @@ final class BrokerTools {
     return Answer.json(object("table", table));
   }
 
-  /** Answer to request 26: what a tool needs to know, never a secret. */
+  /**
+   * Handles request 26. Returns only the configuration that admin tools need, and never a secret.
+   */
   Answer config() {
     Tools.requireCluster(services, Action.GET);
     BrokerIdentity broker = services.identity();
@@ -108,19 +110,22 @@ final class BrokerTools {
         text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Answer to requests 25 and 318. */
+  /**
+   * Rejects requests 25 and 318, which update the configuration.
+   */
   static Answer unchangeable() {
     return Answer.refusal(
         ResponseCodes.NO_PERMISSION,
-        "the configuration of this server is not changed while it runs: change its settings"
-            + " (escrowmq.*) and restart it");
+        "the configuration of this server cannot be changed at runtime: change the settings" + " (escrowmq.*) and restart the server");
   }
 
   private static void put(Map<String, String> table, String name, long value) {
     table.put(name, Long.toString(value));
   }
 
-  /** Three numbers between blanks: 10 s, 1 min, 10 min. */
+  /**
+   * Formats the 10-second, 1-minute and 10-minute rates, separated by spaces.
+   */
   private static String text(Rate rate) {
     return String.format(
         Locale.ROOT, "%.2f %.2f %.2f", rate.tenSeconds(), rate.minute(), rate.tenMinutes());

@@ -18,15 +18,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Requests about a client's own state: who it is, its groups, its queue locks. Blocks. */
+/**
+ * Handles requests about a client's own state: identity, group memberships and queue locks. Blocking.
+ */
 final class ClientRequests {
   private final BrokerServices services;
   private final int mostSubscriptions;
 
   /**
-   * Requests of clients.
-   *
-   * @param mostSubscriptions groups and subscriptions that one client may have
+   * Creates the handler.
+   * @param mostSubscriptions the maximum number of groups and subscriptions per client
    */
   ClientRequests(BrokerServices services, int mostSubscriptions) {
     this.services = services;
@@ -39,8 +40,9 @@ final class ClientRequests {
       leave(left, from);
     }
     from.identify(said.clientId());
-    // A short heartbeat has no subscriptions in it. This server never offered the short form, so
-    // the client learned it from a predecessor at this address: make it send everything again.
+    // A short heartbeat carries no subscriptions. This server never advertises the short form, so
+    // the client negotiated it with a previous server at this address. Ask the client to send
+    // everything again.
     Heartbeat known =
         beat.withoutSubscriptions()
             ? new Heartbeat(said.clientId(), said.producerGroups(), List.of())
@@ -81,7 +83,8 @@ final class ClientRequests {
   }
 
   Answer consumerList(ConsumerList list, RemotingConnection from) {
-    // First: what changes after this, the client does not know when it shares out the queues.
+    // Must come first: the client computes its queue assignment without knowing of any change after
+    // this point.
     services.consuming().handover().shares(list.group(), from.clientId());
     List<String> members = services.groups().members(list.group());
     if (members.isEmpty()) {

@@ -23,14 +23,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** What tools ask a consumer through its broker: passed on, and its reply passed back. */
+/**
+ * Forwards admin requests to a consumer and relays the consumer's response.
+ */
 final class ClientTools {
-  /** Tools wait a few seconds themselves. */
+  /**
+   * How long to wait for the consumer. Admin tools wait only a few seconds themselves.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /**
-   * How a consumer says that it succeeded (source: Apache RocketMQ 5.x, {@code CMResult}). So do
-   * tools have it deal with a dead letter.
+   * The result by which a consumer reports success (source: Apache RocketMQ 5.x, {@code CMResult}). Admin tools also use direct consumption to have a consumer process a dead letter.
    */
   private static final String CONSUMED = "\"CR_SUCCESS\"";
 
@@ -43,7 +46,9 @@ final class ClientTools {
     this.services = services;
   }
 
-  /** Null if the broker is not to pass it on. */
+  /**
+   * Returns the response, or null if this is not a request that the broker forwards.
+   */
   @Nullable Answer answer(Fields ask) {
     return switch (ask.code()) {
       case RequestCodes.GET_CONSUMER_RUNNING_INFO -> {
@@ -60,7 +65,9 @@ final class ClientTools {
     };
   }
 
-  /** The broker does not see what a client is asked. */
+  /**
+   * Checks the permission here, because forwarded requests bypass the broker's own checks.
+   */
   private void require(String group, Action action) {
     services.authority().require(new Need(Resource.group(group), action));
   }
@@ -71,9 +78,9 @@ final class ClientTools {
     if (message.isEmpty()) {
       return Answer.refusal(
           ResponseCodes.SYSTEM_ERROR,
-          "there is no message with the id %s; give the id that a send's answer or a query by key"
+          ("there is no message with the id %s; use the id that a send response or a query" + " by key")
                   .formatted(messageId)
-              + " shows as its offset id");
+              + " shows as the offset id");
     }
     Map<String, String> fields = new HashMap<>(ask.all());
     fields.put("brokerName", services.identity().name());
@@ -87,7 +94,9 @@ final class ClientTools {
     return answer;
   }
 
-  /** The address in an id like those of sends' answers: its last 16 hexadecimal digits. */
+  /**
+   * Extracts the store position from an offset message id: the last 16 hexadecimal digits.
+   */
   static Optional<Long> position(String messageId) {
     try {
       int from = Math.max(0, messageId.length() - POSITION_DIGITS);
@@ -97,7 +106,9 @@ final class ClientTools {
     }
   }
 
-  /** Where consumers are by their own word. */
+  /**
+   * Collects the offsets that the consumers themselves report.
+   */
   private Answer status(String group, String topic, String onlyClient) {
     require(group, Action.GET);
     Map<String, String> fields = Map.of("group", group, "topic", topic);
@@ -131,7 +142,7 @@ final class ClientTools {
   private Answer passOn(
       String group, String clientId, int code, Map<String, String> asked, List<ByteBuffer> body) {
     Map<String, String> fields = new HashMap<>(asked);
-    // The consumer could send the tool's signed request again.
+    // Otherwise the consumer could replay the admin tool's signed request.
     fields.keySet().removeAll(Signatures.FIELDS);
     Optional<RemotingConnection> client =
         services.operations().groups().consumers(group).stream()
@@ -155,8 +166,8 @@ final class ClientTools {
     } catch (CompletionException e) {
       String why =
           e.getCause() instanceof TimeoutException
-              ? "did not answer within " + PATIENCE.toSeconds() + " s"
-              : "cannot be asked: " + String.valueOf(e.getCause());
+              ? "did not respond within " + PATIENCE.toSeconds() + " s"
+              : "could not be reached: " + String.valueOf(e.getCause());
       return Answer.refusal(
           ResponseCodes.CONSUME_MESSAGE_TIMEOUT,
           "consumer <" + group + "> <" + clientId + "> " + why + "; try again");

@@ -7,7 +7,9 @@ import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupDirectory.Consumer;
 import io.escrowmq.spi.protocol.GroupDirectory.Producer;
 
-/** Clients and their connections as tools read them. */
+/**
+ * Converts clients and their connections to the JSON that admin tools expect.
+ */
 final class Connections {
   private Connections() {}
 
@@ -15,7 +17,9 @@ final class Connections {
     return member(new Producer(it.connection(), it.clientId()));
   }
 
-  /** An element of a list of connections. */
+  /**
+   * Returns an element of a connection list.
+   */
   static Object member(Producer it) {
     return object(
         "clientAddr", TopicRequests.address(it.connection().remoteAddress()),
@@ -24,7 +28,9 @@ final class Connections {
         "version", version(it.connection()));
   }
 
-  /** An element of the table of all producers. */
+  /**
+   * Returns an element of the table of all producers.
+   */
   static Object producer(Producer it) {
     return object(
         "clientId", it.clientId(),
@@ -34,7 +40,9 @@ final class Connections {
         "version", version(it.connection()));
   }
 
-  /** Clients of other protocols have neither. */
+  /**
+   * Clients of other protocols have no remoting language or version.
+   */
   private static Language language(ClientConnection connection) {
     return connection instanceof RemotingConnection remoting ? remoting.language() : Language.OTHER;
   }

@@ -14,8 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages as consumers that pop name them (source of names and formats: Apache RocketMQ 5.x,
- * request headers of the POP processors).
+ * Parses the message references in the requests of POP consumers (source of names and formats: Apache RocketMQ 5.x, request headers of the POP processors).
  */
 final class Deliveries {
 
@@ -23,12 +22,16 @@ final class Deliveries {
   private static final int POP_TIME = 1;
   private static final int GENERATION = 3;
 
-  /** Messages that a batch acknowledgement may name, in all its entries. */
+  /**
+   * The maximum number of messages in a batch acknowledgement, across all entries.
+   */
   private static final int MAX_ACKS = 32 * 1024;
 
   private Deliveries() {}
 
-  /** The message that a request is about. */
+  /**
+   * Returns the delivery that a request refers to.
+   */
   static Delivery of(Fields ask) {
     String[] handle = ask.text("extraInfo").split(" ", -1);
     if (handle.length < HANDLE_FIELDS - 1) {
@@ -50,11 +53,13 @@ final class Deliveries {
         Fault.BAD_FIELD,
         "the header field 'extraInfo' "
             + why
-            + "; send the handle (property POP_CK) as it came with the message",
+            + "; send the handle (property POP_CK) exactly as received with the message",
         cause);
   }
 
-  /** Those of a batch acknowledgement, by group. */
+  /**
+   * Returns the deliveries of a batch acknowledgement, by consumer group.
+   */
   static Map<String, List<Delivery>> byGroup(JsonObject body) {
     Map<String, List<Delivery>> named = new LinkedHashMap<>();
     int count = 0;
@@ -96,10 +101,12 @@ final class Deliveries {
   private static ProtocolException tooManyAcks() {
     return new ProtocolException(
         Fault.BAD_BODY,
-        "a batch acknowledgement names more than " + MAX_ACKS + " messages; send several");
+        "a batch acknowledgement lists more than " + MAX_ACKS + " messages; split it into several requests");
   }
 
-  /** Members have a short name, and a long one from clients before 5.1.1. */
+  /**
+   * Reads a JSON member by its short name, or by the long name that clients before 5.1.1 use.
+   */
   private static String text(JsonObject entry, String name, String longName) {
     String text = entry.textOr(name, "");
     return text.isEmpty() ? entry.text(longName) : text;

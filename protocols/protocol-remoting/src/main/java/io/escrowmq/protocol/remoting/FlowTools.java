@@ -12,9 +12,7 @@ import io.escrowmq.spi.protocol.security.Action;
 import java.util.Optional;
 
 /**
- * How much went through topics and to groups, under the names that RocketMQ's tools use: {@code
- * TOPIC_PUT_NUMS} and {@code TOPIC_PUT_SIZE} by topic, {@code GROUP_GET_NUMS}, {@code
- * GROUP_GET_SIZE} and {@code SNDBCK_PUT_NUMS} by {@code topic@group}.
+ * Reports topic and group throughput under the names that RocketMQ's admin tools use: {@code TOPIC_PUT_NUMS} and {@code TOPIC_PUT_SIZE} by topic, {@code GROUP_GET_NUMS}, {@code GROUP_GET_SIZE} and {@code SNDBCK_PUT_NUMS} by {@code topic@group}.
  */
 final class FlowTools {
   private final BrokerServices services;
@@ -23,7 +21,9 @@ final class FlowTools {
     this.services = services;
   }
 
-  /** Answer to request 315. */
+  /**
+   * Handles request 315.
+   */
   Answer answer(String name, String key) {
     Optional<Volume> found =
         switch (name) {
@@ -51,7 +51,7 @@ final class FlowTools {
   }
 
   private Optional<Volume> volume(Kind kind, String key) {
-    // A group's name has no @.
+    // Group names cannot contain '@'.
     int at = kind == Kind.SENT ? -1 : key.lastIndexOf('@');
     String topic = at < 0 ? key : key.substring(0, at);
     return flow().of(kind, topic, at < 0 ? "" : key.substring(at + 1));
@@ -64,7 +64,9 @@ final class FlowTools {
     return object("avgpt", each, "sum", sum, "tps", perSecond);
   }
 
-  /** Messages per second in the last minute; 0 for none. */
+  /**
+   * Returns the messages per second during the last minute, or 0 if there was no traffic.
+   */
   static double perSecond(BrokerServices services, Kind kind, String topic, String group) {
     return services
         .operations()

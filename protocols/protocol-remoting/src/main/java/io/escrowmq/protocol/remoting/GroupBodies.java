@@ -12,12 +12,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of groups as tools read and write them. */
+/**
+ * Converts consumer group settings to and from the JSON of RocketMQ's admin tools.
+ */
 final class GroupBodies {
   private static final String EXPONENTIAL = "EXPONENTIAL";
   private static final String CUSTOMIZED = "CUSTOMIZED";
 
-  /** RocketMQ's settings that this server keeps but does not act on, with their defaults. */
+  /**
+   * The RocketMQ settings that this server stores but ignores, with their defaults.
+   */
   private static final Map<String, String> OTHERS =
       Map.of(
           "consumeFromMinEnable", "false",

@@ -21,7 +21,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What tools ask about groups and their members. */
+/**
+ * Handles admin requests about groups and their members.
+ */
 final class GroupTools {
   private static final long FORBIDDEN_TO_READ = 4;
 
@@ -33,7 +35,9 @@ final class GroupTools {
     this.progress = new ProgressBodies(services);
   }
 
-  /** Null if it is not about groups. */
+  /**
+   * Returns the response, or null if this is not a group request.
+   */
   @Nullable Answer answer(Fields ask) {
     return switch (ask.code()) {
       case RequestCodes.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP -> put(List.of(ask.body()));
@@ -101,7 +105,9 @@ final class GroupTools {
             "subscriptionGroupTable", table));
   }
 
-  /** Says whether a group may read a topic, from now on as the request wants if it does. */
+  /**
+   * Returns whether a group may read a topic, after first updating that permission if the request includes a value.
+   */
   private Answer readPermission(Fields ask) {
     String group = ask.text("group");
     String topic = ask.text("topic");
@@ -112,7 +118,9 @@ final class GroupTools {
     return Answer.json(object("group", group, "readable", readable, "topic", topic));
   }
 
-  /** What a group wants of a topic by the newest word of its members, or null. */
+  /**
+   * Returns the newest subscription to a topic among the members of a group, or null if there is none.
+   */
   static @Nullable Subscription wanted(BrokerServices services, String group, String topic) {
     return newest(services.operations().groups().consumers(group)).get(topic);
   }
@@ -133,7 +141,9 @@ final class GroupTools {
             "subscriptionTable", object(wanted, Subscription::topic, GroupTools::json)));
   }
 
-  /** By topic in name order what the group wants: where members differ, what was said last. */
+  /**
+   * Returns the group's subscriptions, sorted by topic. Where members differ, the highest subscription version wins.
+   */
   private static Map<String, Subscription> newest(List<GroupDirectory.Consumer> members) {
     Map<String, Subscription> newest = new TreeMap<>();
     for (GroupDirectory.Consumer member : members) {
@@ -191,7 +201,9 @@ final class GroupTools {
     return Answer.json(progress.of(group, topics));
   }
 
-  /** The topic, unless the group has members and none of them wants it. */
+  /**
+   * Returns the topic, or nothing if the group has members and none of them subscribes to the topic.
+   */
   private Set<String> ifWanted(String group, String topic) {
     List<GroupDirectory.Consumer> members = groups().consumers(group);
     return members.isEmpty() || newest(members).containsKey(topic) ? Set.of(topic) : Set.of();

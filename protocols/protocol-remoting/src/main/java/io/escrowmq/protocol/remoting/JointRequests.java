@@ -26,15 +26,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Requests about transactions of several messages; {@code docs/formats/native-transactions.md} is
- * their description for clients. Never blocks.
+ * Handles the requests of multi-message transactions, which {@code docs/formats/native-transactions.md} specifies for clients. Never blocks.
  */
 final class JointRequests {
 
   private static final Map<String, String> ABILITIES =
       Map.of("addOpens", "true", "maxMessages", Integer.toString(JointServices.MAX_MESSAGES));
 
-  /** No transaction has messages with such numbers. */
+  /**
+   * An upper bound for sequence numbers that no transaction reaches.
+   */
   private static final int MAX_NUMBER = 100_000;
 
   private static final int LONGEST_SHOWN = 100;
@@ -47,9 +48,8 @@ final class JointRequests {
   }
 
   /**
-   * The answer.
-   *
-   * @param body valid only until this returns
+   * Handles a request.
+   * @param body valid only until this method returns
    */
   CompletionStage<Answer> answer(Fields ask, ByteBuffer body, RemotingConnection from) {
     return switch (ask.code()) {
@@ -64,7 +64,9 @@ final class JointRequests {
     return services.sending().joint();
   }
 
-  /** Begins a transaction, or finds what was begun under its key. */
+  /**
+   * Opens a transaction, or returns the transaction that was already opened with the same key.
+   */
   private CompletionStage<Answer> open(Fields ask, RemotingConnection from) {
     int immunity = ask.numberOr("checkImmunitySeconds", -1);
     return joint()
@@ -82,7 +84,9 @@ final class JointRequests {
         });
   }
 
-  /** One more message, for a transaction with this id; or key, if it may have to be begun first. */
+  /**
+   * Adds a message to the transaction with the given id. If the request has a key instead, opens the transaction first if necessary.
+   */
   private CompletionStage<Answer> add(Fields ask, ByteBuffer body, RemotingConnection from) {
     String key = ask.textOr("transactionKey", "");
     String id = key.isEmpty() ? ask.text("transactionId") : "";
@@ -91,7 +95,7 @@ final class JointRequests {
     if (key.isEmpty()) {
       return add(id, sequence, message, body, from);
     }
-    // The request's memory is used again before the transaction is there.
+    // The request buffer is reused before the transaction has been opened.
     ByteBuffer copy = ByteBuffer.allocate(body.remaining()).put(body.duplicate()).flip();
     return joint()
         .open(
@@ -131,7 +135,7 @@ final class JointRequests {
     if (decision == Decision.COMMIT && messages.isEmpty()) {
       throw bad(
           "messages",
-          "is missing; a commit names its messages, for example 0-2,5, or says '" + ALL + "'");
+          "is missing; a commit must list its messages, for example 0-2,5, or specify '" + ALL + "'");
     }
     String transactionId = ask.text("transactionId");
     return joint()
@@ -148,7 +152,9 @@ final class JointRequests {
         .thenApply(ended -> ended("transaction " + transactionId, ended));
   }
 
-  /** Numbers and ranges of them. */
+  /**
+   * Parses a comma-separated list of sequence numbers and ranges.
+   */
   private static SortedSet<Integer> read(String text) {
     SortedSet<Integer> numbers = new TreeSet<>();
     if (text.equals("none")) {
@@ -166,7 +172,7 @@ final class JointRequests {
       if (named > JointServices.MAX_MESSAGES) {
         throw bad(
             "messages",
-            "names more than %s messages, and no transaction has more; name each once"
+            ("lists more than %s messages, the maximum for a transaction; list each message" + " once")
                 .formatted(JointServices.MAX_MESSAGES));
       }
       for (int number = from; number <= to; number++) {
@@ -205,16 +211,15 @@ final class JointRequests {
       case Ended.Conflict it ->
           new Answer(
               ResponseCodes.TRANSACTION_CONFLICT,
-              "the %s was decided before as %s; a decision is final, nothing was changed"
+              "the %s was already decided as %s; a decision is final, nothing was changed"
                   .formatted(transaction, it.recorded()),
               Map.of("decision", it.recorded().name()));
       case Ended.OtherMessages it -> {
         String committed = it.committed().isEmpty() ? "none" : numbers(it.committed());
         yield new Answer(
             ResponseCodes.TRANSACTION_CONFLICT,
-            "the %s was committed before with the messages %s".formatted(transaction, committed)
-                + ", and this commit names others; a decision is final, nothing was changed. A"
-                + " repetition names the same messages: see who else decides under this key",
+            "the %s was already committed with the messages %s".formatted(transaction, committed)
+                + ", and this commit lists different ones; a decision is final, nothing was" + " changed. A retry must list the same messages: check whether another" + " producer uses this key",
             Map.of("decision", Decision.COMMIT.name(), "messages", committed));
       }
       case Ended.Incomplete it -> {
@@ -232,7 +237,9 @@ final class JointRequests {
     return messages.stream().map(String::valueOf).collect(Collectors.joining(","));
   }
 
-  /** How a transaction stands; without one, what this broker can do. */
+  /**
+   * Returns the state of a transaction, or the broker's capabilities if the request has no transaction id.
+   */
   private CompletionStage<Answer> view(Fields ask) {
     String transactionId = ask.textOr("transactionId", "");
     String group = ask.text("producerGroup");

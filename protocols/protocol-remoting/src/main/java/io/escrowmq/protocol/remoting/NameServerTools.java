@@ -21,10 +21,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What tools ask a name server: clusters, topic names, and values that they keep there. */
+/**
+ * Handles admin requests to the name server: clusters, topic lists and key-value configuration.
+ */
 final class NameServerTools {
 
-  /** RocketMQ's own; they are no topics here, but tools leave alone what is in this list. */
+  /**
+   * RocketMQ's system topics. They do not exist here, but admin tools skip the topics in this list.
+   */
   private static final List<String> RESERVED =
       List.of(
           "TBW102",
@@ -45,7 +49,9 @@ final class NameServerTools {
     this.routes = routes;
   }
 
-  /** Null if it is not about these. */
+  /**
+   * Returns the response, or null if this is not a name server request.
+   */
   @Nullable Answer answer(Fields ask) {
     return switch (ask.code()) {
       case RequestCodes.GET_BROKER_CLUSTER_INFO -> clusters(ask.wantsQuotedKeys());
@@ -54,7 +60,7 @@ final class NameServerTools {
       case RequestCodes.GET_SYSTEM_TOPIC_LIST_FROM_NS,
           RequestCodes.GET_SYSTEM_TOPIC_LIST_FROM_BROKER ->
           names(systemTopics());
-      // Topics of RocketMQ's "units", which do not exist here.
+      // RocketMQ's "unit" topics, which do not exist here.
       case RequestCodes.GET_UNIT_TOPIC_LIST,
           RequestCodes.GET_HAS_UNIT_SUB_TOPIC_LIST,
           RequestCodes.GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST -> {
@@ -66,7 +72,7 @@ final class NameServerTools {
           Answer.success(Map.of("wipeTopicCount", sending(ask, false)));
       case RequestCodes.ADD_WRITE_PERM_OF_BROKER ->
           Answer.success(Map.of("addTopicCount", sending(ask, true)));
-      // Tools fail on an empty body.
+      // Admin tools fail on an empty body.
       case RequestCodes.GET_NAMESRV_CONFIG -> {
         Tools.requireCluster(services, Action.GET);
         yield Answer.success(Map.of(), "product=EscrowMQ\n".getBytes(UTF_8));

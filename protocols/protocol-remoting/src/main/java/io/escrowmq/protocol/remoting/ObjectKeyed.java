@@ -3,8 +3,7 @@ package io.escrowmq.protocol.remoting;
 import io.escrowmq.protocol.remoting.wire.JsonWriter.Written;
 
 /**
- * Bodies of this protocol that look like JSON but have objects as keys, so that no JSON reader
- * takes them: {@code {"table":{{"queueId":0,...}:5}}}.
+ * Reads remoting bodies that resemble JSON but use objects as keys, which JSON parsers reject: {@code {"table":{{"queueId":0,...}:5}}}.
  */
 final class ObjectKeyed {
   private static final Written EMPTY = new Written("{}");
@@ -12,8 +11,7 @@ final class ObjectKeyed {
   private ObjectKeyed() {}
 
   /**
-   * The text of an object member of the root, with balanced braces and quotes; an empty object if
-   * there is none or the text ends too early.
+   * Returns the raw text of an object-valued member of the root, with balanced braces and quotes. Returns an empty object if the member is missing or the text is truncated.
    */
   static Written member(String text, String name) {
     int at = text.indexOf("\"" + name + "\"");
@@ -35,7 +33,9 @@ final class ObjectKeyed {
     return EMPTY;
   }
 
-  /** Where the quoted text that begins here ends, or the end of everything. */
+  /**
+   * Returns the index of the quote that closes the string starting at the given index, or the length of the text if the string is not closed.
+   */
   private static int endOfText(String text, int begin) {
     for (int i = begin + 1; i < text.length(); i++) {
       char c = text.charAt(i);

@@ -5,8 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * A message's id as the protocol writes it: advertised host, port and address in the store, in
- * upper case hex (Apache RocketMQ remoting protocol). Clients parse the number back out of it.
+ * Builds the offset message id of the Apache RocketMQ remoting protocol: the advertised host and port and the store position, in upper-case hex. Clients parse the position back out of the id.
  */
 final class OffsetId {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();

@@ -16,16 +16,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/** Consumer offsets, queue bounds, and look-ups of messages. Blocks. */
+/**
+ * Handles requests for consumer offsets and queue bounds, and message lookups. Blocking.
+ */
 final class OffsetRequests {
   private static final int MAX_FOUND = 1024;
 
-  /** These may all be as large as a message can be. */
+  /**
+   * The page size of a message query. Small, because every message may have the maximum size.
+   */
   private static final int FOUND_AT_ONCE = 64;
 
   /**
-   * Official clients close a connection on which a frame is larger than 16 MiB (source: {@code
-   * com.rocketmq.remoting.frameMaxLength}).
+   * Official clients close the connection if a frame exceeds 16 MiB (source: {@code com.rocketmq.remoting.frameMaxLength}).
    */
   private static final long MAX_ANSWER_BYTES = 12 * 1024 * 1024;
 
@@ -49,7 +52,9 @@ final class OffsetRequests {
     return Queues.of(ask.text("topic"), ask.number("queueId"));
   }
 
-  /** A member that takes a queue over waits for its former owner, but nothing waits for it. */
+  /**
+   * A member that takes over a queue waits for the previous owner. Other requests on the connection are not delayed by this wait.
+   */
   private CompletionStage<Answer> committed(Fields ask, RemotingConnection from) {
     String group = ask.text("consumerGroup");
     QueueId queue = queue(ask);
@@ -98,7 +103,9 @@ final class OffsetRequests {
     return Answer.success(Map.of(name, Long.toString(value)));
   }
 
-  /** Tools look at a half message that nobody decides before they let it be asked about again. */
+  /**
+   * Also finds parked half messages, because admin tools view such a message before they resume its check-backs.
+   */
   private Answer view(long position) {
     return services
         .offsets()
@@ -109,16 +116,16 @@ final class OffsetRequests {
             Answer.refusal(
                 ResponseCodes.SYSTEM_ERROR,
                 "can not find message by the offset, %s: it never existed,".formatted(position)
-                    + " is not visible, or its retention is over"));
+                    + " is not visible, or has passed its retention"));
   }
 
   private Answer query(Fields ask) {
     boolean byId = ask.flag("_UNIQUE_KEY_QUERY", false);
     long beginMs = ask.longNumber("beginTimestamp");
-    // Official clients read the lower bound out of the id
-    // (MessageClientIDSetter.getNearlyTimeFromID):
-    // the time is elsewhere in ids that they did not make, such as those of enqueued messages. An
-    // id names one message, so nothing too old is found without the bound.
+    // Official clients derive the lower time bound from the id
+    // (MessageClientIDSetter.getNearlyTimeFromID). That gives a wrong time for ids that they did
+    // not generate, such as those of enqueued messages. An id identifies one message, so ignoring
+    // the bound cannot return unwanted older messages.
     MessageIndex.Query query =
         new MessageIndex.Query(
             ask.text("topic"),
@@ -146,7 +153,9 @@ final class OffsetRequests {
             Long.toString(newest.position())));
   }
 
-  /** The newest first, and no more than a client takes in one answer. */
+  /**
+   * Returns the matching messages, newest first, up to the response size that a client accepts.
+   */
   private List<Message> find(MessageIndex.Query query) {
     List<Message> found = new ArrayList<>();
     long bytes = 0;

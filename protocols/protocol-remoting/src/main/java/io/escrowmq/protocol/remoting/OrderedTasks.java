@@ -6,8 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs blocking tasks of one connection one after the other, so that what a client says in sequence
- * (offset, unlock, unregister) takes effect in sequence. Thread-safe; holds no thread while idle.
+ * Runs the blocking tasks of one connection sequentially, so that a client's requests (offset commit, unlock, unregister) take effect in the order they were sent. Thread-safe; holds no thread while idle.
  */
 final class OrderedTasks {
   private final Executor executor;

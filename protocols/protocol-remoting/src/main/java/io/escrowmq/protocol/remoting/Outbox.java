@@ -13,14 +13,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames on their way out of one connection. Any thread adds; the connection's event loop takes all
- * that is there, packs small frames into one buffer and flushes once, so acknowledgements that
- * complete together leave together.
+ * Queues the outbound frames of one connection. Any thread may add frames. The connection's event loop takes all queued frames, packs small ones into one buffer and flushes once, so acknowledgements that complete together are sent together.
  */
 final class Outbox {
   private static final int PACK_BYTES = 32 * 1024;
 
-  /** So many small frames are not put together in memory before they are written. */
+  /**
+   * The number of {@link #drainIfLong} calls between drains, which bounds how many small frames accumulate in memory.
+   */
   private static final int LONG = 64;
 
   private final Channel channel;
@@ -30,49 +30,55 @@ final class Outbox {
   private int askedSinceDrain;
 
   /**
-   * An outbox of one channel.
-   *
-   * @param afterDrain run on the event loop after each round
+   * Creates the write queue of one channel.
+   * @param afterDrain run on the event loop after each drain
    */
   Outbox(Channel channel, Runnable afterDrain) {
     this.channel = channel;
     this.afterDrain = afterDrain;
   }
 
-  /** One frame; {@code release} is run exactly once whatever happens to it. */
+  /**
+   * An outbound frame. {@code release} is run exactly once, whether or not the frame is sent.
+   */
   record Outbound(RemotingCommand command, List<ByteBuffer> body, Runnable release) {}
 
-  /** Puts a frame in line. */
+  /**
+   * Enqueues a frame.
+   */
   void add(Outbound frame) {
     waiting.add(frame);
     wake();
   }
 
-  /** Puts a frame in line behind the answers that the event loop has in its hands now. */
+  /**
+   * Enqueues a frame after the responses that the event loop is currently processing.
+   */
   void addLater(Outbound frame) {
     try {
       channel.eventLoop().execute(() -> add(frame));
     } catch (RejectedExecutionException e) {
-      // The event loops are gone and so is the connection: nothing can be sent any more.
+      // The event loops have shut down and the connection is closed, so nothing can be sent.
       frame.release().run();
     }
   }
 
-  /** Has the event loop make a round soon. */
+  /**
+   * Schedules a drain on the event loop, unless one is already scheduled.
+   */
   void wake() {
     if (scheduled.compareAndSet(false, true)) {
       try {
         channel.eventLoop().execute(this::drain);
       } catch (RejectedExecutionException e) {
-        // The event loops are gone and so is the connection: nothing can be sent any more.
+        // The event loops have shut down and the connection is closed, so nothing can be sent.
         releaseAll();
       }
     }
   }
 
   /**
-   * Writes what is in line every so many calls, for who adds a frame each time. On the event loop
-   * only.
+   * Drains the queue once every {@link #LONG} calls and returns whether it did. For callers that add one frame per call. Must be called on the event loop.
    */
   boolean drainIfLong() {
     askedSinceDrain++;
@@ -83,7 +89,9 @@ final class Outbox {
     return true;
   }
 
-  /** Writes what is in line. On the event loop only. */
+  /**
+   * Writes and flushes all queued frames. Must be called on the event loop.
+   */
   void drain() {
     askedSinceDrain = 0;
     scheduled.set(false);

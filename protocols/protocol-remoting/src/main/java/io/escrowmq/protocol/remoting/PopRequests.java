@@ -24,21 +24,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Consumers that pop. The client builds the handle of each message from the answer: the start
- * offset of its queue, the pop time, the invisible time, a number it calls the revive queue, where
- * this server puts the generation, and the queue and offset of the message.
+ * Handles the requests of POP consumers. The client builds the receipt handle of each message from the response: the start offset of the queue, the pop time, the invisible time, the revive queue number (where this server puts the generation), and the queue and offset of the message.
  */
 final class PopRequests {
 
-  /** Clients wait at most 30 s; whoever asks for longer gets this. */
+  /**
+   * The cap on the long-poll time. Official clients wait at most 30 s.
+   */
   private static final long MAX_POLL_MS = 60_000;
 
-  /** For who only looks: nobody has these messages for that long. */
+  /**
+   * A placeholder invisible time for peek and notification requests, which lease no messages.
+   */
   private static final long LOOK_MS = 1;
 
   private static final int INIT_FROM_END = 1;
 
-  /** Every message comes from the topic itself, never from a retry topic of its own. */
+  /**
+   * Every message comes from the topic itself, never from a separate retry topic.
+   */
   private static final String NOT_A_RETRY = "0";
 
   private final BrokerServices services;
@@ -50,8 +54,7 @@ final class PopRequests {
   }
 
   /**
-   * Whether it waits for messages as a pull does. Nothing may wait for such a request: only the
-   * broker's end answers it.
+   * Whether a request with this code long-polls for messages, as a pull does. Shutdown must not wait for such a request, because it may only complete when the broker stops.
    */
   static boolean mayWait(int code) {
     return code == RequestCodes.POP_MESSAGE || code == RequestCodes.NOTIFICATION;
@@ -108,8 +111,7 @@ final class PopRequests {
   }
 
   /**
-   * What a consumer wants. Its clock ({@code bornTime}) is not asked: a client whose clock is
-   * behind would be answered at once, for ever.
+   * Builds the pop request. The client's clock ({@code bornTime}) is ignored: otherwise every long poll of a client whose clock is behind would expire immediately.
    */
   private static PopRequest request(
       Fields ask,
@@ -150,7 +152,9 @@ final class PopRequests {
         : nothing(found, ResponseCodes.PULL_NOT_FOUND);
   }
 
-  /** The client reads these fields whatever the outcome. */
+  /**
+   * The client reads these fields regardless of the outcome.
+   */
   private static Map<String, String> fields(PopLease lease, long rest) {
     Map<String, String> fields = HashMap.newHashMap(7);
     fields.put("popTime", Long.toString(lease.popTimeMs()));
@@ -218,9 +222,8 @@ final class PopRequests {
     QueueId queue = message.queue();
     String why =
         outcome == Delivery.Outcome.STALE
-            ? "is no longer this consumer's: its invisible time ended or was changed. It is"
-                + " delivered again; raise the invisible time if consuming takes longer"
-            : "was never given to this group; send the handle as it came with the message";
+            ? "is no longer leased to this consumer: its invisible time expired or was" + " changed. The message will be redelivered; raise the invisible time if" + " processing takes longer"
+            : "was never delivered to this group; send the handle exactly as received with" + " the message";
     return new Answer(
         ResponseCodes.NO_MESSAGE,
         "message %s of queue %s of %s %s"
@@ -232,7 +235,7 @@ final class PopRequests {
       Map<String, List<Delivery>> byGroup, RemotingConnection from) {
     if (byGroup.isEmpty()) {
       return CompletableFuture.completedFuture(
-          Answer.refusal(ResponseCodes.NO_MESSAGE, "the request names no message"));
+          Answer.refusal(ResponseCodes.NO_MESSAGE, "the request lists no messages"));
     }
     return from.beside(
             () -> {
@@ -252,7 +255,7 @@ final class PopRequests {
             .flatMap(outcomes -> outcomes.join().stream())
             .filter(outcome -> outcome != Delivery.Outcome.DONE)
             .count();
-    String remark = refused == 0 ? null : refused + " messages are no longer this consumer's";
+    String remark = refused == 0 ? null : refused + " messages are no longer leased to this consumer";
     return new Answer(ResponseCodes.SUCCESS, remark, Map.of());
   }
 

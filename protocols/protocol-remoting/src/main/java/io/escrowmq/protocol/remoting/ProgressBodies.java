@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** How far groups are, as tools read it. */
+/**
+ * Converts the offsets and lag of consumer groups to the JSON that admin tools expect.
+ */
 final class ProgressBodies {
   private final BrokerServices services;
 
@@ -26,12 +28,16 @@ final class ProgressBodies {
     this.services = services;
   }
 
-  /** Answer to request 208: every queue of these topics. */
+  /**
+   * Returns the response body for request 208, covering every queue of the given topics.
+   */
   Object of(String group, Set<String> topics) {
     return json(group, topics, places(group, topics));
   }
 
-  /** Answer to request 317: how far each group is. */
+  /**
+   * Returns the response body for request 317: the offsets and lag of every group.
+   */
   Object all(GroupDirectory groups, boolean onlyOrdered) {
     long total = 0;
     Map<String, Map<QueueId, Long>> offsets = groups.progress().all();
@@ -59,7 +65,9 @@ final class ProgressBodies {
         0);
   }
 
-  /** Answer to request 43: {@code topic@group} to queue to offset. */
+  /**
+   * Returns the response body for request 43: offsets by {@code topic@group} and queue.
+   */
   Object allOffsets(GroupDirectory groups) {
     Map<String, Map<String, Long>> table = new LinkedHashMap<>();
     Map<String, Map<QueueId, Long>> offsets = groups.progress().all();
@@ -73,7 +81,9 @@ final class ProgressBodies {
     return object("offsetTable", table);
   }
 
-  /** The topics in whose queues there is an offset. */
+  /**
+   * Returns the topics that have an offset for at least one queue.
+   */
   static Set<String> topics(Map<QueueId, Long> offsets) {
     return offsets.keySet().stream()
         .map(QueueId::topic)
@@ -81,9 +91,7 @@ final class ProgressBodies {
   }
 
   /**
-   * The group's place in every queue of these topics. In a queue where it has committed nothing
-   * everything is ahead of it. Topics that were deleted, and queues that a topic does not have any
-   * more, are left out.
+   * Returns the group's position in every queue of the given topics. If the group has committed no offset for a queue, the whole queue counts as lag. Deleted topics and removed queues are omitted.
    */
   private Map<QueueId, Place> places(String group, Set<String> topics) {
     return services.operations().groups().progress().places(group, topics);

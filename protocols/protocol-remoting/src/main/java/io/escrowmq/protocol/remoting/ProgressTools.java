@@ -25,9 +25,13 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What tools do to the progress of groups. */
+/**
+ * Handles admin requests that reset, clone or inspect the offsets of consumer groups.
+ */
 final class ProgressTools {
-  /** Not a time: the end of the queue. */
+  /**
+   * The timestamp value that stands for the end of the queue.
+   */
   private static final long THE_END = -1;
 
   private final BrokerServices services;
@@ -38,7 +42,9 @@ final class ProgressTools {
     this.time = time;
   }
 
-  /** Null if it is not about progress. */
+  /**
+   * Returns the response, or null if this is not an offset request.
+   */
   @Nullable Answer answer(Fields ask) {
     return switch (ask.code()) {
       case RequestCodes.INVOKE_BROKER_TO_RESET_OFFSET ->
@@ -63,18 +69,17 @@ final class ProgressTools {
   }
 
   /**
-   * How to move a group.
-   *
-   * @param queue only this one, negative for all
-   * @param timeMs to the first message stored then or later; -1 for the end
-   * @param offset to this one instead, negative for by time
-   * @param force also forward
+   * The parameters of an offset reset.
+   * @param queue the queue to reset, or negative for all queues
+   * @param timeMs resets to the first message stored at or after this time; -1 for the end of the queue
+   * @param offset resets to this offset instead; negative to reset by time
+   * @param force whether a reset by time may also move the offset forward
    */
   private record Reset(
       String group, String topic, int queue, long timeMs, long offset, boolean force) {}
 
   /**
-   * Moves the group here, and tells its members, who would go on where they are and overwrite it.
+   * Resets the group's offsets on this broker and notifies its members, which would otherwise continue from their current positions and overwrite the reset.
    */
   private Answer reset(Reset reset) {
     requireToMove(reset.group(), reset.topic());
@@ -100,7 +105,9 @@ final class ProgressTools {
     return Answer.json(offsetTable(Map.of(services.identity().name(), target)));
   }
 
-  /** Asked before the first queue is moved, not in the middle. */
+  /**
+   * Checks all permissions before the first offset is changed, so that the operation is not denied halfway.
+   */
   private void requireToMove(String group, @Nullable String topic) {
     services.authority().require(new Need(Resource.group(group), Action.UPDATE));
     if (topic != null) {
@@ -118,11 +125,13 @@ final class ProgressTools {
             ? bounds.max()
             : offsets().offsetAt(queue, Math.max(0, reset.timeMs()), false);
     OptionalLong now = offsets().committed(reset.group(), queue, false);
-    // Unless forced, a group goes back only: nothing is skipped by mistake.
+    // Unless forced, offsets only move backward, so that no message is skipped by mistake.
     return reset.force() || now.isEmpty() || wanted < now.getAsLong() ? wanted : now.getAsLong();
   }
 
-  /** Queues by broker to offsets, as clients and tools read them. */
+  /**
+   * Converts offsets by broker and queue to the table that clients and admin tools expect.
+   */
   static Object offsetTable(Map<String, Map<QueueId, Long>> byBroker) {
     Map<Object, Long> table = new LinkedHashMap<>();
     byBroker.forEach((broker, offsets) ->
@@ -136,7 +145,7 @@ final class ProgressTools {
     if (!groups().consumers(to).isEmpty()) {
       return Answer.refusal(
           ResponseCodes.SYSTEM_ERROR,
-          "group " + to + " has members online, who would overwrite its offsets; stop them");
+          "group " + to + " has members online, which would overwrite the offsets; stop them first");
     }
     Map<QueueId, Long> copied = new LinkedHashMap<>(groups().progress().of(from));
     copied.keySet().removeIf(queue -> topic != null && !queue.topic().equals(topic));
@@ -145,10 +154,9 @@ final class ProgressTools {
   }
 
   /**
-   * The least offsets of all groups, for the queues of a topic.
-   *
-   * @param compared where this group is behind them, the answer is the largest number there is
-   * @param without groups that do not count
+   * Returns the minimum offset across all groups for each queue of a topic.
+   * @param compared if this group is behind the minimum in a queue, the result for that queue is {@code Long.MAX_VALUE}
+   * @param without the groups to exclude
    */
   private Answer least(String topic, String compared, List<String> without) {
     Map<Integer, Long> least = new TreeMap<>();
@@ -168,7 +176,9 @@ final class ProgressTools {
     return Answer.json(object("correctionOffsets", offsets));
   }
 
-  /** By queue number, without what the topic lost since. */
+  /**
+   * Returns the offsets for one topic by queue number, omitting offsets below the queue's minimum offset.
+   */
   private Map<Integer, Long> ofTopic(Map<QueueId, Long> offsets, String topic) {
     Map<Integer, Long> found = new TreeMap<>();
     offsets.forEach((queue, offset) -> {
@@ -179,7 +189,9 @@ final class ProgressTools {
     return found;
   }
 
-  /** How old what a group consumes is. */
+  /**
+   * Returns, for each queue, the store times of the oldest, newest and last consumed message, and the group's delay.
+   */
   private Answer timeSpan(String group, String topic) {
     Optional<TopicConfig> config = services.topics().configured(topic);
     if (config.isEmpty()) {

@@ -15,12 +15,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/** Pulls, waiting or not. Messages leave in the layout they are stored in. */
+/**
+ * Handles pull requests, with or without long polling. Messages are sent in their stored format.
+ */
 final class PullRequests {
-  /** Clients wait at most 30 s; whoever asks for longer gets this. */
+  /**
+   * The cap on the long-poll time. Official clients wait at most 30 s.
+   */
   private static final long MAX_SUSPEND_MS = 60_000;
 
-  /** In the flags of a pull. */
+  /**
+   * Bits of the {@code sysFlag} field of a pull request.
+   */
   private static final int COMMITS_OFFSET = 1;
 
   private static final int MAY_WAIT = 2;
@@ -57,7 +63,9 @@ final class PullRequests {
         .thenApply(PullRequests::answer);
   }
 
-  /** What is in the request; without it the heartbeat's counts. */
+  /**
+   * Returns the subscription in the request. If there is none, the subscription from the heartbeat applies.
+   */
   private static Optional<Subscription> subscription(Fields ask, int flags) {
     boolean byClass = (flags & FILTERS_BY_CLASS) != 0;
     if (!byClass && (flags & HAS_SUBSCRIPTION) == 0) {

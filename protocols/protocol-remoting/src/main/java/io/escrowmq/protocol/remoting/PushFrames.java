@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The server's own requests to clients: 39, 40 and 326, all one-way. Thread-safe. */
+/**
+ * Builds the one-way requests that the server sends to clients: 39, 40, 220 and 326. Thread-safe.
+ */
 final class PushFrames {
   private final BrokerServices services;
   private final AtomicInteger opaque = new AtomicInteger();
@@ -92,7 +94,8 @@ final class PushFrames {
   }
 
   private static ByteBuffer checkBody(ServerPush.CheckTransaction check) {
-    // The client derives the message id from these two numbers; they must be the handle's.
+    // The client derives the message id from these two numbers, so they must match the transaction
+    // handle.
     return check
         .message()
         .stamped(

@@ -13,8 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What the server asked this client and waits for. Its numbers are far from those of the server's
- * one-way requests, which nobody answers. Thread-safe.
+ * Tracks the requests that the server has sent to one client and that await a response. Their opaque numbers start far above those of the server's one-way requests. Thread-safe.
  */
 final class Questions {
   private static final int FIRST = 1 << 30;
@@ -24,19 +23,19 @@ final class Questions {
   private volatile boolean closed;
 
   /**
-   * What the client said.
-   *
-   * @param command its header
-   * @param body a copy of its body
+   * The client's response.
+   * @param command the header
+   * @param body a copy of the body
    */
   record Reply(RemotingCommand command, ByteBuffer body) {}
 
-  /** A question on its way out. */
+  /**
+   * A request frame to be sent, and the future of its response.
+   */
   record Asked(Outbox.Outbound frame, CompletableFuture<Reply> reply) {}
 
   /**
-   * A question. Its reply fails with {@link java.util.concurrent.TimeoutException} when none came
-   * in time, and with {@link IOException} when the connection closed.
+   * Creates and registers a request. The response future fails with {@link java.util.concurrent.TimeoutException} if no response arrives in time, and with {@link IOException} if the connection closes.
    */
   Asked ask(
       int code,
@@ -58,7 +57,9 @@ final class Questions {
     return new Asked(new Outbox.Outbound(command, body, Answer::nothing), reply);
   }
 
-  /** A response came. One that nobody waits for (any more) is dropped. */
+  /**
+   * Completes the request that a response belongs to. Late and unsolicited responses are dropped.
+   */
   void answered(RemotingCommand command, ByteBuffer body) {
     CompletableFuture<Reply> waiting = open.remove(command.opaque());
     if (waiting != null) {
@@ -67,7 +68,9 @@ final class Questions {
     }
   }
 
-  /** No more replies will come. */
+  /**
+   * Fails all pending and future requests, because the connection has closed.
+   */
   void close() {
     closed = true;
     open.values().forEach(Questions::fail);

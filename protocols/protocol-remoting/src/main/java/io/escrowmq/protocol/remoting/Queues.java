@@ -6,7 +6,9 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.QueueId;
 
-/** Queue names from the wire, checked, and on their way back. */
+/**
+ * Validates queue identifiers from requests, and converts them to JSON for responses.
+ */
 final class Queues {
   private Queues() {}
 
@@ -14,7 +16,7 @@ final class Queues {
     if (queue < 0 || topic.isEmpty() || topic.length() > QueueId.MAX_TOPIC_LENGTH) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "there can be no queue %s of a topic named with %s characters"
+          "invalid queue: number %s, topic name of %s characters"
               .formatted(queue, topic.length()),
           "Use a queue number from the topic's route and a name of 1 to %s characters"
               .formatted(QueueId.MAX_TOPIC_LENGTH));
@@ -22,7 +24,9 @@ final class Queues {
     return new QueueId(topic, queue);
   }
 
-  /** A queue of this broker, as {@link QueueRef#json}. */
+  /**
+   * Converts a queue of this broker to JSON, as {@link QueueRef#json} does.
+   */
   static Object json(BrokerServices services, QueueId queue) {
     return new QueueRef(queue.topic(), services.identity().name(), queue.queue()).json();
   }

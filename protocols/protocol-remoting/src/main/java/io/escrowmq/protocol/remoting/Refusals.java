@@ -13,13 +13,14 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Failures in the protocol's own numbers. A client gets a sentence, never a stack trace. */
+/**
+ * Maps failures to remoting response codes. Clients receive an error message, never a stack trace.
+ */
 final class Refusals {
   private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
 
   /**
-   * 5.0.0: older producers do not send again after SYSTEM_BUSY, and nothing happened to what they
-   * sent (source: {@code DefaultMQProducer.retryResponseCodes} of 4.9.8 and 5.3.2).
+   * Release 5.0.0. Older producers do not retry after SYSTEM_BUSY, although the rejected send had no effect (source: {@code DefaultMQProducer.retryResponseCodes} of 4.9.8 and 5.3.2).
    */
   private static final int RETRY_WHEN_BUSY_SINCE = 413;
 
@@ -32,20 +33,18 @@ final class Refusals {
       case ProtocolException malformed ->
           Answer.refusal(ResponseCodes.SYSTEM_ERROR, malformed.getMessage());
       default -> {
-        LOG.error("Request {} failed inside the server", command.code(), cause);
+        LOG.error("Request {} failed with an internal error", command.code(), cause);
         yield Answer.refusal(
             ResponseCodes.SYSTEM_ERROR,
             "the server failed to process request "
                 + command.code()
-                + " because of an internal error; the outcome is unknown. The server's log says"
-                + " more; try again or report it");
+                + " because of an internal error; the outcome is unknown. See the server log" + " for details; try again or report the error");
       }
     };
   }
 
   /**
-   * Code 14 leaves open whether a message was stored. Where it surely was not, this says so: its
-   * sender may turn to another broker. Every other failure is passed on.
+   * Response code 14 does not say whether a message was stored. If the failure guarantees that the message was not stored, returns a response that says so, which lets the producer fail over to another broker. Any other failure is propagated.
    */
   static CompletionStage<Answer> unlessStored(Throwable failure) {
     return bare(failure) instanceof BrokerException refused
@@ -63,7 +62,9 @@ final class Refusals {
     return cause;
   }
 
-  /** A request that was dropped unread. */
+  /**
+   * Returns the response to a request whose frame was dropped without being read.
+   */
   static Answer of(Refusal refusal) {
     return switch (refusal) {
       case Refusal.TooLong it ->
@@ -73,17 +74,16 @@ final class Refusals {
                   + it.frameBytes()
                   + " bytes, "
                   + it.headerBytes()
-                  + " of them fields (a message's properties are one); allowed are "
+                  + " of them in the header (which includes the message properties); the" + " limits are "
                   + it.limits().maxFrameBytes()
                   + " (escrowmq.remoting.max-frame-size) and "
                   + it.limits().maxHeaderBytes()
-                  + ". Put what is long into the message's body, or send less at once");
+                  + ". Move large values into the message body, or send less per request");
       case Refusal.NoRoom it ->
           Answer.refusal(
               ResponseCodes.SYSTEM_BUSY,
-              "[OVERLOAD]a request of %s bytes finds no memory: too much".formatted(it.frameBytes())
-                  + " of other requests is on its way. Try again; if it lasts, raise"
-                  + " escrowmq.remoting.max-unfinished-size and the server's memory");
+              "[OVERLOAD]no memory for a request of %s bytes: too many".formatted(it.frameBytes())
+                  + " other requests are still being received. Try again; if this persists," + " raise escrowmq.remoting.max-unfinished-size and the server's memory");
     };
   }
 

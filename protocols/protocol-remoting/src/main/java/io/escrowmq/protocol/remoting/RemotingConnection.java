@@ -40,8 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client connection: takes requests in, holds the connection's limits, sends answers and the
- * server's own requests out. Created per channel; the broker knows it as {@link ClientConnection}.
+ * Handles one client connection: reads requests, enforces the per-connection limits, and writes responses and server-initiated requests. Created per channel; the broker sees it as a {@link ClientConnection}.
  */
 final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame>
     implements ClientConnection {
@@ -50,8 +49,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private static final Answer SHUTTING_DOWN =
       Answer.refusal(
           ResponseCodes.SERVICE_NOT_AVAILABLE,
-          "the server is shutting down and takes no new requests; try another server or try again"
-              + " later");
+          "the server is shutting down and accepts no new requests; try another server or" + " try again later");
 
   private final Channel channel;
   private final InetSocketAddress remoteAddress;
@@ -67,9 +65,8 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private boolean leaving;
 
   /**
-   * What the peer told about itself.
-   *
-   * @param known whether somebody known has signed a request, or nobody is asked who they are
+   * What the client has reported about itself.
+   * @param known whether a known user has signed a request, or authentication is disabled
    */
   private record Peer(
       String clientId, Language language, int version, HeaderEncoding encoding, boolean known) {}
@@ -119,7 +116,8 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     node.traffic().count(TrafficMetric.PUSHES_TOTAL);
     Outbox.Outbound frame = node.pushFrames().frame(push, peer.encoding());
     if (push instanceof ServerPush.MembersChanged) {
-      // Behind the answer to a heartbeat that is under way: before it the client is not ready.
+      // Send this after the response to any heartbeat in progress, because the client is not ready
+      // before that response.
       ordered.run(() -> outbox.addLater(frame));
     } else {
       outbox.add(frame);
@@ -127,7 +125,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     return true;
   }
 
-  /** Asks the client something and waits for its reply, as {@link Questions#ask} says. */
+  /**
+   * Sends a request to the client and returns the future of the response; see {@link Questions#ask}.
+   */
   CompletableFuture<Questions.Reply> ask(
       int code, Map<String, String> fields, List<ByteBuffer> body, Duration patience) {
     Questions.Asked asked = questions.ask(code, fields, body, peer.encoding(), patience);
@@ -136,17 +136,23 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     return asked.reply();
   }
 
-  /** The id of the client's last heartbeat, empty before the first. */
+  /**
+   * Returns the client id of the last heartbeat, or an empty string before the first heartbeat.
+   */
   String clientId() {
     return peer.clientId();
   }
 
-  /** Who decides, for audit records: the user where one is asked for, and the client. */
+  /**
+   * Identifies the source of a transaction decision in audit records: the authenticated user, if any, and the client.
+   */
   String decider() {
     return user().map(name -> name + ", " + clientIdOrAddress()).orElseGet(this::clientIdOrAddress);
   }
 
-  /** The client's own id, or its address. */
+  /**
+   * Returns the client id, or the remote address if no id is known.
+   */
   String clientIdOrAddress() {
     String id = clientId();
     return id.isEmpty()
@@ -159,37 +165,51 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     return admission.caller();
   }
 
-  /** Name of the user that signed the last request; empty where nobody is asked who they are. */
+  /**
+   * Returns the name of the user that signed the last request, or empty if authentication is disabled.
+   */
   Optional<String> user() {
     return caller().flatMap(Caller::user).map(Principal::name);
   }
 
-  /** Who asks for changes, for the audit log. */
+  /**
+   * Returns the author to record in the audit log for changes made over this connection.
+   */
   Author author() {
     return Author.of(user().orElse(""), "remoting@" + remoteAddress.getAddress().getHostAddress());
   }
 
-  /** What the client is written in, as far as it said. */
+  /**
+   * Returns the programming language that the client has reported.
+   */
   Language language() {
     return peer.language();
   }
 
-  /** The client's version, as the protocol numbers them; 0 if it said nothing yet. */
+  /**
+   * Returns the client's version as a protocol ordinal, or 0 if not yet reported.
+   */
   int version() {
     return peer.version();
   }
 
-  /** Whether somebody known has used this connection, or nobody is asked who they are. */
+  /**
+   * Whether a known user has signed a request on this connection, or authentication is disabled.
+   */
   boolean known() {
     return peer.known();
   }
 
-  /** The groups of its heartbeats; for the tasks that run {@link #inOrder}. */
+  /**
+   * Returns the memberships that this connection's heartbeats have registered. Only for tasks that run through {@link #inOrder}.
+   */
   Announced announced() {
     return announced;
   }
 
-  /** Remembers the id a heartbeat gave. */
+  /**
+   * Records the client id of a heartbeat.
+   */
   void identify(String clientId) {
     Peer now = peer;
     if (!now.clientId().equals(clientId)) {
@@ -197,14 +217,18 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
   }
 
-  /** Runs a blocking task after every earlier one of this connection. */
+  /**
+   * Runs a blocking task after all earlier ordered tasks of this connection.
+   */
   <T> CompletionStage<T> inOrder(Callable<T> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     ordered.run(() -> complete(answer, task));
     return answer;
   }
 
-  /** Runs a blocking task now, beside others. */
+  /**
+   * Runs a blocking task immediately, concurrently with other tasks.
+   */
   <T> CompletionStage<T> beside(Callable<T> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     node.blocking().execute(() -> complete(answer, task));
@@ -215,7 +239,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     try {
       answer.complete(task.call());
     } catch (Throwable e) {
-      // Whatever a handler throws, the request gets an answer and the lane goes on.
+      // Whatever a handler throws, the request must get a response and later tasks must still run.
       answer.completeExceptionally(e);
     }
   }
@@ -249,7 +273,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
   }
 
-  /** The refusal of a request that nobody here knows. */
+  /**
+   * Returns the error response for an unsupported request code.
+   */
   Answer unsupported(int code) {
     node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
     return Answer.refusal(
@@ -277,7 +303,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
   }
 
-  /** A request that was not read; of an answer nobody is told. */
+  /**
+   * Handles a frame that was dropped unread. A request gets an error response; a response is only counted.
+   */
   private void dropped(RemotingCommand command, RemotingFrame.Refusal refusal) {
     node.traffic().count(TrafficMetric.FRAMES_DROPPED_TOTAL);
     if (!command.response()) {
@@ -286,7 +314,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
   }
 
-  /** Somebody known signed a request: from now on the connection may owe as much as others. */
+  /**
+   * Marks the connection as authenticated and raises its write buffer limit to the normal value.
+   */
   private void welcome() {
     Peer now = peer;
     if (!now.known()) {
@@ -295,7 +325,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
   }
 
-  /** Refuses somebody unknown; who does not even read that is cut off. */
+  /**
+   * Rejects an unauthenticated request. Closes the connection if the client has never authenticated and does not read the responses.
+   */
   private void refuseStranger(RemotingCommand command, Answer refusal) {
     node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
     send(command, refusal);
@@ -304,7 +336,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
           .report(
               PeerFaults.Kind.LIMIT,
               remoteAddress,
-              "it asks and asks without saying who it is, and does not read the answers");
+              "the client keeps sending unauthenticated requests and does not read the" + " responses");
       var _ = channel.close();
     }
   }
@@ -323,7 +355,8 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
     begin(pull, bodyBytes);
     if (node.traffic().requests().isClosed()) {
-      // Asked after the request was counted, so that a drain either waits for it or refuses it.
+      // Checked after the request was counted, so that a drain either waits for the request or
+      // rejects it.
       node.traffic().count(TrafficMetric.REQUESTS_REFUSED_TOTAL);
       answer(command, SHUTTING_DOWN, null);
       end(pull, bodyBytes);
@@ -333,7 +366,8 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     try {
       answer = admission.dispatcher().handle(request, this);
     } catch (Throwable e) {
-      // Top of a request: whatever happens in it, it is answered and no longer counted.
+      // Top-level handler: whatever is thrown, the request must get a response and leave the
+      // in-flight count.
       answer = CompletableFuture.failedFuture(e);
     }
     answer.whenComplete((given, failure) -> {
@@ -374,7 +408,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     if (failure != null || answer == null) {
       node.traffic().count(TrafficMetric.REQUESTS_FAILED_TOTAL);
       answer =
-          Refusals.of(command, failure == null ? new IllegalStateException("no answer") : failure);
+          Refusals.of(command, failure == null ? new IllegalStateException("the handler returned no response") : failure);
     }
     send(command, answer);
   }
@@ -405,8 +439,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   }
 
   /**
-   * Says goodbye: sends the answers in line, then the end of the stream, and takes no further
-   * request. Whoever calls this closes the channel after a while. On the event loop only.
+   * Starts a graceful close: writes the queued responses, ends the output stream and accepts no further requests. The caller closes the channel after a delay. Must be called on the event loop.
    */
   void leave() {
     if (!leaving && channel.isActive()) {
@@ -416,7 +449,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
   }
 
-  /** Reads on or stops reading, as the limits say. On the event loop only. */
+  /**
+   * Pauses or resumes reading according to the limits. Must be called on the event loop.
+   */
   private void updateReading() {
     if (leaving) {
       return;
@@ -429,7 +464,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       }
       channel.config().setAutoRead(read);
       if (paused && !unanswered.full()) {
-        // A completion may have passed between the check and the flag; look again.
+        // A request may have completed between the check and setting the flag, so check again.
         outbox.wake();
       }
     }
@@ -470,8 +505,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     Throwable reason =
         cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
     if (leaving) {
-      // An answer too late to be sent is no reason to cut off those before it.
-      LOG.debug("Connection from {} while leaving: {}", remoteAddress, reason.getMessage());
+      // A response that came too late to be sent must not cause the earlier responses to be
+      // discarded.
+      LOG.debug("Error on connection from {} during graceful close: {}", remoteAddress, reason.getMessage());
       return;
     }
     switch (reason) {
@@ -482,10 +518,10 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       case SSLException broken ->
           node.faults().report(PeerFaults.Kind.TLS, remoteAddress, "TLS: " + broken.getMessage());
       case IOException broken ->
-          LOG.debug("Connection from {} broke: {}", remoteAddress, broken.getMessage());
+          LOG.debug("Connection from {} failed: {}", remoteAddress, broken.getMessage());
       default -> LOG.error("Connection from {} closed after an error", remoteAddress, reason);
     }
-    // Requests before the fault may have been answered already.
+    // Responses to requests that preceded the error may still be queued.
     outbox.drain();
     var _ = context.close();
   }

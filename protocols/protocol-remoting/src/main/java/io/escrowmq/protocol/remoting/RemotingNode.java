@@ -8,9 +8,8 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import java.util.concurrent.Executor;
 
 /**
- * What all connections share.
- *
- * @param blocking starts a virtual thread per task
+ * The state that all connections of a server share.
+ * @param blocking an executor that starts a virtual thread per task
  */
 record RemotingNode(
     RemotingSettings settings,

@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listeners and connections of this protocol. Thread-safe. */
+/**
+ * Owns the listeners and connections of the remoting protocol. Thread-safe.
+ */
 final class RemotingServer implements ProtocolServer {
   private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
   private static final int VIP_DISTANCE = 2;
@@ -94,7 +96,8 @@ final class RemotingServer implements ProtocolServer {
 
   private void listen(ProtocolContext context) {
     RemotingSettings settings = node.settings();
-    // Bound first and told to the broker before the name server gives the address away.
+    // Bind this port and register it with the broker first, before the name server hands out the
+    // address.
     if (settings.port() != RemotingSettings.NO_LISTENER) {
       listener.advertise(
           context, listener.bind("remoting", "port", settings.port(), this::connect));
@@ -115,16 +118,16 @@ final class RemotingServer implements ProtocolServer {
     try {
       listener.bind("remotingVip", "port", port, this::connect);
     } catch (BrokerException e) {
-      // Only clients of before 4.6 use it, so its absence must not keep the server from starting.
+      // Only clients before 4.6 use this port, so a bind failure must not prevent startup.
       LOG.warn(
-          "{}; serving without it. Set escrowmq.remoting.vip-port=false to not try",
+          "{}; continuing without the VIP port. Set escrowmq.remoting.vip-port=false to" + " disable it",
           e.getMessage());
     }
   }
 
   private void connect(Channel channel) {
     RemotingSettings settings = node.settings();
-    // Who signed nothing yet may leave few answers unread.
+    // Connections get a small write buffer until they have authenticated.
     boolean enforced = node.services().authority().enforced();
     channel.config().setWriteBufferWaterMark(enforced ? STRANGER : settings.limits().outbound());
     long idleMs = settings.limits().idle().toMillis();
@@ -184,7 +187,8 @@ final class RemotingServer implements ProtocolServer {
   /** Closes the server after waiting at most {@code linger} for clients to read their responses. */
   synchronized void close(Duration linger) {
     listener.stopAccepting();
-    // Peers close once they have read all answers; what one does not take in time is dropped.
+    // Peers close once they have read all responses. Responses that are not read in time are
+    // dropped.
     ChannelGroup connections = listener.connections();
     connections.forEach(RemotingServer::leave);
     connections.newCloseFuture().awaitUninterruptibly(linger.toMillis());

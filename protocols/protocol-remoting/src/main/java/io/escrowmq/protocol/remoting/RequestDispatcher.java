@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Decides for each request who answers it and where it runs: on the event loop (sends,
- * transactions: the door promises not to block), on a virtual thread, or on a virtual thread in the
- * order of the connection (what changes a client's own state). Thread-safe.
+ * Routes each request to its handler and chooses where the handler runs: on the event loop (sends and transactions, whose broker services never block), on a virtual thread, or on a virtual thread in connection order (requests that change a client's own state). Thread-safe.
  */
 final class RequestDispatcher {
   private final BrokerServices services;
@@ -46,7 +44,9 @@ final class RequestDispatcher {
     this.tools = new Tools(services, routes, time);
   }
 
-  /** The same for one caller, who gets what it may. Cheap. */
+  /**
+   * Returns a dispatcher that is restricted to the permissions of one caller. Cheap to create.
+   */
   RequestDispatcher as(Caller caller) {
     return new RequestDispatcher(services.as(caller), routes.as(caller), time, mostSubscriptions);
   }

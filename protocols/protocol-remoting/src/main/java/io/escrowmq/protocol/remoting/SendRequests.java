@@ -28,7 +28,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Requests that bring messages in or decide about them. Never blocks. */
+/**
+ * Handles send, end-transaction, recall and send-back requests. Never blocks.
+ */
 final class SendRequests {
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
@@ -42,8 +44,7 @@ final class SendRequests {
     if (send.which() != Send.Try.UNTOLD && send.kind() != Send.Kind.SINGLE) {
       throw new ProtocolException(
           Fault.BAD_FIELD,
-          "only a single message is recognised when it comes again: send a batch or a reply"
-              + " without the header field 'repeated'");
+          "retries are deduplicated only for single messages: send a batch or a reply" + " without the header field 'repeated'");
     }
     return switch (send.kind()) {
       case SINGLE -> single(request(send, send.properties(), send.body(), from), send.which());
@@ -103,7 +104,7 @@ final class SendRequests {
     fields.put("queueOffset", Long.toString(receipt.queueOffset()));
     fields.put("transactionId", receipt.uniqueKey());
     receipt.recallHandle().ifPresent(handle -> fields.put("recallHandle", handle));
-    // Clients read both without looking whether they are there.
+    // Clients read both fields without checking that they are present.
     fields.put("MSG_REGION", self.region());
     fields.put("TRACE_ON", "true");
     return Answer.success(fields);
@@ -118,7 +119,9 @@ final class SendRequests {
         .collect(Collectors.joining(","));
   }
 
-  /** About a message that was sent: a decision, a recall, or a consumer that gives it back. */
+  /**
+   * Handles a request about a previously sent message: a transaction decision, a recall, or a consumer's send-back.
+   */
   CompletionStage<Answer> later(Fields ask, RemotingConnection from) {
     return switch (ask.code()) {
       case RequestCodes.END_TRANSACTION -> end(ask, from);
@@ -179,18 +182,17 @@ final class SendRequests {
       case Ended.Conflict conflict ->
           Answer.refusal(
               ResponseCodes.ILLEGAL_OPERATION,
-              "the %s was decided before as %s; a decision is final, nothing was changed"
+              "the %s was already decided as %s; a decision is final, nothing was changed"
                   .formatted(transaction, conflict.recorded()));
       case Ended.NotFound none ->
           Answer.refusal(
               ResponseCodes.SYSTEM_ERROR,
-              "there is no %s, or it was decided longer ago than decisions".formatted(transaction)
-                  + " are kept; nothing was changed");
+              "there is no %s, or its decision is older than the time for which decisions".formatted(transaction)
+                  + " are retained; nothing was changed");
       case Ended.WrongGroup other ->
           Answer.refusal(
               ResponseCodes.SYSTEM_ERROR,
-              ("the %s was begun by another producer group than %s; nothing was changed."
-                      + " End it from the group that sent it")
+              ("the %s was started by a producer group other than %s; nothing was changed." + " End the transaction from the group that sent the message")
                   .formatted(transaction, group));
     };
   }

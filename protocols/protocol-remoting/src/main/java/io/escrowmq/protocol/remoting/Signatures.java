@@ -15,26 +15,28 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who signed a request (Apache RocketMQ's ACL signature, the same in its versions 1.0 and
- * 2.0): the values of all header fields but the signature, in the order of the fields' names, and
- * after them the body, under HMAC-SHA1 with the user's secret, in Base64. There is no time and no
- * number in it: whoever reads a signed request can send it again. One per connection, on its event
- * loop only: it keeps the keyed code of the connection's user.
+ * Verifies request signatures (Apache RocketMQ's ACL signature, identical in ACL 1.0 and 2.0). The signature is the Base64-encoded HMAC-SHA1, keyed with the user's secret, of the values of all header fields except the signature, sorted by field name, followed by the body. It includes no timestamp or nonce, so anyone who can read a signed request can replay it. <p>There is one instance per connection, confined to the event loop, because the instance caches the initialized MAC of the connection's user.
  */
 final class Signatures {
   private static final String ACCESS_KEY = "AccessKey";
   private static final String SIGNATURE = "Signature";
   private static final String ALGORITHM = "HmacSHA1";
 
-  /** What signing adds to a request. */
+  /**
+   * The header fields that signing adds to a request.
+   */
   static final Set<String> FIELDS = Set.of(ACCESS_KEY, SIGNATURE, "SecurityToken");
 
-  /** Clients up to this one (4.9.3) add the field of that name after they signed. */
+  /**
+   * Clients up to this version (4.9.3) add the field {@link #LATE_KEY_FLAG} after signing.
+   */
   private static final int LATE_KEY_FLAG_UP_TO = 399;
 
   private static final String LATE_KEY_FLAG = "_UNIQUE_KEY_QUERY";
 
-  /** Clients that know their zone add these after they signed, and sign them when they retry. */
+  /**
+   * Zone-aware clients add these fields after signing, but include them in the signature of a retry.
+   */
   private static final String ZONE_NAME = "__ZONE_NAME";
 
   private static final String ZONE_MODE = "__ZONE_MODE";
@@ -44,12 +46,18 @@ final class Signatures {
   private @Nullable Principal keyedFor;
   private @Nullable Mac mac;
 
-  /** What is known about a request. */
+  /**
+   * The result of verifying a request.
+   */
   sealed interface Signer {
-    /** This user signed it. */
+    /**
+     * The request was signed by this user.
+     */
     record Known(Principal principal) implements Signer {}
 
-    /** Nobody, or nobody that is known here. */
+    /**
+     * The request is unsigned, or has no valid signature of a known user.
+     */
     record Unknown(String why) implements Signer {}
   }
 
@@ -57,22 +65,22 @@ final class Signatures {
     this.authority = authority;
   }
 
-  /** Who signed this; the body stays as it is. */
+  /**
+   * Identifies the signer of a request. The body buffer is not modified.
+   */
   Signer signer(RemotingCommand command, ByteBuffer body) {
     Map<String, String> fields = command.extFields();
     String name = fields.get(ACCESS_KEY);
     String signature = fields.get(SIGNATURE);
     if (name == null || signature == null) {
       return new Signer.Unknown(
-          "it is not signed, and this server asks who its clients are. Give the client a user and"
-              + " its secret: in Java new AclClientRPCHook(new SessionCredentials(accessKey,"
-              + " secretKey)), in mqadmin conf/tools.yml");
+          "the request is not signed, and this server requires authentication. Configure" + " the client with a user and secret: in Java new AclClientRPCHook(new" + " SessionCredentials(accessKey, secretKey)), in mqadmin conf/tools.yml");
     }
     Optional<Principal> claimed = authority.principal(name);
     if (claimed.isEmpty() || !signed(claimed.get(), command, signature, body)) {
       return new Signer.Unknown(
-          "it is signed in the name of '%s', but that user is unknown or disabled".formatted(name)
-              + " here or has another secret. Check access key and secret key of the client");
+          "the request is signed as '%s', but that user is unknown or disabled".formatted(name)
+              + " or has a different secret. Check the client's access key and secret key");
     }
     return new Signer.Known(claimed.get());
   }

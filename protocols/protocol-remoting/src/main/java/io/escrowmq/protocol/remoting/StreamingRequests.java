@@ -17,16 +17,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The requests of stream applications, whose bodies {@code docs/formats/streams.md} describes.
- * Never blocks.
+ * Handles the requests of stream applications, whose bodies {@code docs/formats/streams.md} specifies. Never blocks.
  */
 final class StreamingRequests {
   private StreamingRequests() {}
 
   /**
-   * The answer.
-   *
-   * @param body valid only until this returns
+   * Handles a request.
+   * @param body valid only until this method returns
    */
   static CompletionStage<Answer> answer(
       BrokerServices services, int code, ByteBuffer body, RemotingConnection from) {
@@ -53,9 +51,9 @@ final class StreamingRequests {
     } catch (IllegalArgumentException e) {
       throw new ProtocolException(
           Fault.BAD_BODY,
-          "the body of a stream's request is "
+          "the body of a streams request is "
               + e.getMessage()
-              + "; use a release of escrowmq-streams that fits the server",
+              + "; use a release of escrowmq-streams that is compatible with the server",
           e);
     }
   }

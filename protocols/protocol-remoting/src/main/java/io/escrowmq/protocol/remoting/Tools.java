@@ -14,10 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the official tools ask: mqadmin, and the dashboard. Blocks. */
+/**
+ * Dispatches the requests of RocketMQ's admin tools, mqadmin and the dashboard. Blocking.
+ */
 final class Tools {
 
-  /** Requests that mean nothing here and succeed, so that scripts go on. */
+  /**
+   * Requests that have no effect here. They succeed so that scripts can continue.
+   */
   static final Set<Integer> WITHOUT_MEANING =
       Set.of(
           RequestCodes.DELETE_TOPIC_IN_NAMESRV,
@@ -31,7 +35,9 @@ final class Tools {
   private final BrokerTools broker;
   private final FlowTools flow;
 
-  /** Answers what is its own, and null to everything else. */
+  /**
+   * Handles one family of admin requests, and returns null for all others.
+   */
   @FunctionalInterface
   private interface Part {
     @Nullable Answer answer(Fields ask);
@@ -51,16 +57,17 @@ final class Tools {
     this.flow = new FlowTools(services);
   }
 
-  /** For answers that touch nothing: refuses who has none of these rights on the cluster. */
+  /**
+   * Requires at least one of the given permissions on the cluster. For requests that call no broker service that would check a permission.
+   */
   static void requireCluster(BrokerServices services, Action... anyOf) {
     Resource cluster = Resource.cluster(services.identity().cluster());
     services.authority().require(new Need(cluster, Set.of(anyOf)));
   }
 
   /**
-   * The answer; empty if no tool asks this.
-   *
-   * @param user who asks; empty where nobody is asked who they are
+   * Returns the response, or empty if this is not a known admin request.
+   * @param user the requesting user; empty if authentication is disabled
    */
   Optional<Answer> answer(Fields ask, Optional<String> user) {
     for (Part part : parts) {
@@ -90,7 +97,9 @@ final class Tools {
     };
   }
 
-  /** Asks about a half message again that was given up. */
+  /**
+   * Resumes the check-backs for a parked half message.
+   */
   private Answer resumeChecks(String topic, String messageId, String operator) {
     boolean resumed =
         services
@@ -105,7 +114,6 @@ final class Tools {
             ResponseCodes.SYSTEM_ERROR,
             "no parked transaction of topic %s has a half message with the id %s"
                     .formatted(topic, messageId)
-                + ": it was decided, it is still asked about, or the id is not the one that the"
-                + " producer got");
+                + ": the transaction was decided, is still being checked, or the id is not" + " the one that the producer received");
   }
 }

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Routes and topics: the name server's part. */
+/**
+ * Handles route lookups, which are the name server's role, and topic creation.
+ */
 final class TopicRequests {
   private final BrokerServices services;
   private final Routes routes;
@@ -29,8 +31,7 @@ final class TopicRequests {
   }
 
   /**
-   * May block. Official clients stay with a name server as long as it answers; one that has lost
-   * the others sends them on, so that they hear from those who know more.
+   * Returns the route of a topic. May block. Official clients stay with a name server for as long as it responds, so a server that is partitioned from the others closes the connection to make the client switch to a server with current routes.
    */
   Answer route(RemotingRequest.Route request) {
     Answer answer = answer(routes.of(request.topic()), request);
@@ -47,7 +48,9 @@ final class TopicRequests {
         : Answer.json(json(found, request.quotedKeys()));
   }
 
-  /** Where the queues of a topic are, as clients read it. */
+  /**
+   * Converts the routes of a topic to the JSON that clients expect.
+   */
   static Object json(List<Route> routes, boolean quotedKeys) {
     boolean ordered = routes.stream().anyMatch(route -> route.topic().ordered());
     Stream<Route> withQueues = routes.stream().filter(TopicRequests::hasQueues);
@@ -64,7 +67,9 @@ final class TopicRequests {
         .collect(Collectors.joining(";"));
   }
 
-  /** False for a broker that tools ask about the topic without there being a queue. */
+  /**
+   * False for a broker that is in the route only so that admin tools can query it, and has no queues.
+   */
   private static boolean hasQueues(Route route) {
     return route.topic().readQueues() > 0 || route.topic().writeQueues() > 0;
   }
@@ -78,7 +83,9 @@ final class TopicRequests {
         "writeQueueNums", route.topic().writeQueues());
   }
 
-  /** Where a broker is; old clients want its number as a bare name. */
+  /**
+   * Converts a broker's address to JSON. Old clients expect the broker id as an unquoted key.
+   */
   static Object json(BrokerIdentity broker, boolean quotedKeys) {
     return object(
         "brokerAddrs", object(quotedKeys ? "0" : 0, address(broker.address())),
@@ -87,19 +94,25 @@ final class TopicRequests {
         "enableActingMaster", false);
   }
 
-  /** A name is told as it is: clients find out themselves what it means to them. */
+  /**
+   * Formats an address. A host name is not resolved, because clients resolve it themselves.
+   */
   static String address(InetSocketAddress address) {
     String host = AdvertisedAddress.hostOf(address);
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }
 
-  /** Blocks. */
+  /**
+   * Creates or updates a topic. Blocking.
+   */
   Answer create(CreateTopic create) {
     create(services, create);
     return Answer.success();
   }
 
-  /** Blocks. */
+  /**
+   * Creates or updates a topic, applying the attribute changes to the existing attributes. Blocking.
+   */
   static void create(BrokerServices services, CreateTopic create) {
     Map<String, String> attributes =
         new LinkedHashMap<>(

@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** What tools ask about topics. */
+/**
+ * Handles admin requests about topics.
+ */
 final class TopicTools {
   private static final int MOST_LOOKED_AT = 1024;
   private final BrokerServices services;
@@ -30,7 +32,9 @@ final class TopicTools {
     this.services = services;
   }
 
-  /** Null if it is not about topics. */
+  /**
+   * Returns the response, or null if this is not a topic request.
+   */
   @Nullable Answer answer(Fields ask) {
     return switch (ask.code()) {
       case RequestCodes.UPDATE_AND_CREATE_TOPIC_LIST -> {
@@ -60,7 +64,7 @@ final class TopicTools {
   }
 
   private static CreateTopic creation(JsonObject topic) {
-    // In a body attributes may come without the sign that a change has.
+    // In a body, attribute names may lack the + or - prefix that marks a change.
     Map<String, String> changes = new LinkedHashMap<>();
     topic
         .textMap("attributes")
@@ -96,7 +100,9 @@ final class TopicTools {
         object("dataVersion", dataVersion(topics.hashCode()), "topicConfigTable", table));
   }
 
-  /** Something that is another when the contents are others. */
+  /**
+   * Returns a data version that is derived from a hash of the contents.
+   */
   static Object dataVersion(int contents) {
     return object("counter", Integer.toUnsignedLong(contents), "stateVersion", 0, "timestamp", 0);
   }
@@ -169,12 +175,16 @@ final class TopicTools {
     return Math.max(topic.readQueues(), topic.writeQueues());
   }
 
-  /** Store time of a message, 0 if it is not there. */
+  /**
+   * Returns the store time of a message, or 0 if the message does not exist.
+   */
   static long storeTimeMs(BrokerServices services, QueueId queue, long offset) {
     return storedAtMs(services, queue, offset).orElse(0);
   }
 
-  /** Store time of a message, empty if it is not there. */
+  /**
+   * Returns the store time of a message, or empty if the message does not exist.
+   */
   static OptionalLong storedAtMs(BrokerServices services, QueueId queue, long offset) {
     return offset < 0
         ? OptionalLong.empty()

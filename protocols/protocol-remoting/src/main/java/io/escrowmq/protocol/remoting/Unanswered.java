@@ -5,8 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What one connection asked and was not answered yet, against its limits. Pulls wait for long and
- * hold little, so they are counted apart. Thread-safe.
+ * Tracks the in-flight requests of one connection against its limits. Pulls are counted separately, because they wait for a long time and hold little memory. Thread-safe.
  */
 final class Unanswered {
   private final RemotingSettings.Limits limits;
@@ -18,12 +17,16 @@ final class Unanswered {
     this.limits = limits;
   }
 
-  /** Whether one more pull may wait. */
+  /**
+   * Whether another pull may be accepted.
+   */
   boolean takesPull() {
     return pulls.get() < limits.waitingPulls();
   }
 
-  /** Whether no more requests should be read for now. */
+  /**
+   * Whether a limit is reached, so that reading should pause.
+   */
   boolean full() {
     return requests.get() >= limits.inFlight() || bodyBytes.get() >= limits.inFlightBytes();
   }

@@ -1,12 +1,5 @@
 /**
- * The RocketMQ remoting protocol for official 4.x and 5.x clients, as an adapter over the protocol
- * SPI. Name server and broker are one process here: every listener answers every request. Start
- * with {@link io.escrowmq.protocol.remoting.RemotingProtocolProvider}; a request travels from
- * {@link io.escrowmq.protocol.remoting.RemotingConnection} (one per connection: back pressure,
- * answers) through {@link io.escrowmq.protocol.remoting.RequestDispatcher} (which request is whose)
- * to one of the {@code *Requests} classes (what it means to the broker), or to the {@code *Tools}
- * classes for what only tools ask. Sends and what a client says about itself are read by {@code
- * RequestParser}; every other request by who answers it: to add one is a case there.
+ * The RocketMQ remoting protocol for official 4.x and 5.x clients, implemented as an adapter over the protocol SPI. Name server and broker run in one process, and every listener serves every request. <p>Start with {@link io.escrowmq.protocol.remoting.RemotingProtocolProvider}. A request passes from {@link io.escrowmq.protocol.remoting.RemotingConnection} (one per connection: back pressure, responses) through {@link io.escrowmq.protocol.remoting.RequestDispatcher} to one of the {@code *Handler} classes, which calls the broker. Requests that only admin tools send go to the {@code *AdminHandler} classes. {@code RequestParser} parses sends and requests about a client's own state. Every other request is parsed by its handler, so adding such a request means adding a case there.
  */
 @NullMarked
 package io.escrowmq.protocol.remoting;

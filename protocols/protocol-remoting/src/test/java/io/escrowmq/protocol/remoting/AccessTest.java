@@ -101,7 +101,7 @@ final class AccessTest {
 
   private static void refused(Received answer) {
     assertThat(answer.code()).isEqualTo(NO_PERMISSION);
-    assertThat(answer.command().remark()).contains("Check access key and secret key");
+    assertThat(answer.command().remark()).contains("Check the client's access key and secret key");
   }
 
   @Test

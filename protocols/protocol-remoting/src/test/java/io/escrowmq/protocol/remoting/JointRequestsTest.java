@@ -109,7 +109,7 @@ final class JointRequestsTest {
     assertThat(others.code()).isEqualTo(30_103);
     assertThat(others.field("decision")).isEqualTo("COMMIT");
     assertThat(others.field("messages")).isEqualTo("0,2");
-    assertThat(others.command().remark()).contains("messages 0,2", "names others");
+    assertThat(others.command().remark()).contains("messages 0,2", "lists different ones");
     joint.endings.add(new Ended.OtherMessages(List.of()));
     assertThat(client.call(30_003, decision("COMMIT", "0")).field("messages")).isEqualTo("none");
 

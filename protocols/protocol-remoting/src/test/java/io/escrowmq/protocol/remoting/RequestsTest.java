@@ -293,7 +293,7 @@ final class RequestsTest {
     assertThat(conflict.code()).isEqualTo(604);
     assertThat(conflict.command().remark()).contains("COMMIT").contains("final");
     end.put("producerGroup", "stranger");
-    assertThat(client.call(37, end).command().remark()).contains("another producer group");
+    assertThat(client.call(37, end).command().remark()).contains("a producer group other than");
     end.put("commitLogOffset", "1");
     Received none = client.call(37, end);
     assertThat(none.code()).isEqualTo(1);

@@ -57,7 +57,7 @@ final class RequiredFieldsTest {
         Map<String, String> fields = new HashMap<>(all);
         fields.put(name, "many");
         assertThat(client.call(code, fields).command().remark())
-            .contains("'" + name + "' is not a whole number");
+            .contains("'" + name + "' is not an integer");
       }
     }
   }

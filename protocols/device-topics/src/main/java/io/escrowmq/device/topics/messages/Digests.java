@@ -5,12 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Short names for long texts. Stateless. */
+/**
+ * Computes fixed-length digests of strings. Stateless.
+ */
 public final class Digests {
 
   private Digests() {}
 
-  /** The SHA-256 of a text's UTF-8. */
+  /**
+   * Returns the SHA-256 digest of the string's UTF-8 encoding.
+   */
   public static byte[] of(String text) {
     try {
       return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));

@@ -11,13 +11,14 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a device said of its message beside path and payload ({@code docs/formats/devices.md}).
- *
+ * The attributes of a device message other than path and payload ({@code docs/formats/devices.md}).
  * @param publisher as in {@link Published}
  */
 public record Envelope(int qos, boolean retain, long publisher, Extras extras) {
 
-  /** Of a message of another protocol, which has the QoS of each subscription. */
+  /**
+   * The envelope of a message from another protocol, which is delivered with the QoS of each subscription.
+   */
   static final Envelope FOREIGN = new Envelope(2, false, 0, Extras.NONE);
 
   private static final int FORMAT = 1;
@@ -29,7 +30,9 @@ public record Envelope(int qos, boolean retain, long publisher, Extras extras) {
   private static final int RESPONSE_TOPIC = 0x40;
   private static final int CORRELATION = 0x80;
 
-  /** Adds its bytes. */
+  /**
+   * Appends the encoded envelope to the writer.
+   */
   public ByteWriter write(ByteWriter out) {
     boolean expires = extras.expirySeconds() != Extras.FOR_EVER;
     String type = extras.contentType();
@@ -74,7 +77,7 @@ public record Envelope(int qos, boolean retain, long publisher, Extras extras) {
   public static Envelope read(ByteReader in) {
     int format = in.uint8();
     if (format != FORMAT) {
-      throw new IllegalArgumentException("an envelope of format " + format);
+      throw new IllegalArgumentException("unknown envelope format " + format);
     }
     int flags = in.uint8();
     long publisher = in.int64();
@@ -97,7 +100,9 @@ public record Envelope(int qos, boolean retain, long publisher, Extras extras) {
     return unfit ? null : printable(text);
   }
 
-  /** With ? for characters that make clients close their connection, and for malformed ones. */
+  /**
+   * Replaces malformed characters, and characters that make clients close the connection, with a question mark.
+   */
   static String printable(String text) {
     IntPredicate fit = DevicePaths::isPrintable;
     if (text.codePoints().allMatch(fit) && text.getBytes(UTF_8).length <= 0xFFFF) {

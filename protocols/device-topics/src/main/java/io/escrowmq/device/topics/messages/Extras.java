@@ -5,11 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a message has beside its path and payload (source: OASIS MQTT 5.0, section 3.3.2.3).
- *
- * @param expirySeconds for how long it is worth delivering; {@link #FOR_EVER} for no limit
- * @param text whether its sender says that the payload is UTF-8
- * @param properties the application's own, in their order; names may repeat
+ * The properties of a message other than path and payload (source: OASIS MQTT 5.0, section 3.3.2.3).
+ * @param expirySeconds the message expiry interval; {@link #FOR_EVER} for no limit
+ * @param text whether the sender declares the payload to be UTF-8
+ * @param properties the user properties, in order; names may repeat
  */
 public record Extras(
     long expirySeconds,
@@ -19,20 +18,28 @@ public record Extras(
     @Nullable Bytes correlation,
     List<Property> properties) {
 
-  /** The expiry of a message that has none. */
+  /**
+   * The expiry value of a message that never expires.
+   */
   public static final long FOR_EVER = -1;
 
-  /** Nothing of it. */
+  /**
+   * No properties.
+   */
   public static final Extras NONE = new Extras(FOR_EVER, false, null, null, null, List.of());
 
   public Extras {
     properties = List.copyOf(properties);
   }
 
-  /** A name and a value. */
+  /**
+   * A user property.
+   */
   public record Property(String name, String value) {}
 
-  /** The same with other properties. */
+  /**
+   * Returns a copy with the given user properties.
+   */
   public Extras with(List<Property> changed) {
     return new Extras(expirySeconds, text, contentType, responseTopic, correlation, changed);
   }

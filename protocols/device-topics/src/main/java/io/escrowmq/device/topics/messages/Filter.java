@@ -7,39 +7,43 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * What a subscriber wants (source: OASIS MQTT 5.0, section 3.8).
- *
- * @param text a filter of paths, see {@link DevicePaths}; or {@code $share/NAME/} and one
- * @param qos the highest with which it gets messages
- * @param noLocal whether it wants none of its own
- * @param retainAsPublished whether messages tell it that they were retained, when they come live
- * @param id by which messages tell that they are for this one; 0 for none
+ * A topic filter with its subscription options (source: OASIS MQTT 5.0, section 3.8).
+ * @param text a path filter, see {@link DevicePaths}, optionally preceded by {@code $share/NAME/}
+ * @param qos the maximum QoS of deliveries
+ * @param noLocal whether the subscriber's own messages are excluded
+ * @param retainAsPublished whether live deliveries keep the retain flag
+ * @param id the subscription identifier that deliveries carry; 0 for none
  */
 public record Filter(String text, int qos, boolean noLocal, boolean retainAsPublished, int id) {
 
   private static final String SHARE = "$share/";
   private static final int HASH_BYTES = 6;
 
-  /** Whether each message goes to one of the subscribers that have it. */
+  /**
+   * Returns whether this is a shared subscription, in which each message goes to only one subscriber.
+   */
   public boolean isShared() {
     return text.startsWith(SHARE);
   }
 
-  /** The filter of paths in it. */
+  /**
+   * Returns the path filter without the share prefix.
+   */
   public String paths() {
     int end = isShared() ? text.indexOf('/', SHARE.length()) : -1;
     return text.substring(end + 1);
   }
 
-  /** Whether it wants every message of its topic. */
+  /**
+   * Returns whether the filter matches every message of its topic.
+   */
   public boolean isWholeTopic() {
     List<String> levels = DevicePaths.levels(paths());
     return levels.size() == 2 && levels.getLast().equals(DevicePaths.ALL);
   }
 
   /**
-   * The consumer group of a shared one. A group has one place in each queue, so each narrower
-   * filter is a group of its own.
+   * Returns the consumer group of a shared subscription. A group has one offset per queue, so each narrower filter gets a group of its own.
    */
   public String group() {
     String name = DevicePaths.name(shareName());
@@ -53,14 +57,15 @@ public record Filter(String text, int qos, boolean noLocal, boolean retainAsPubl
         SHARE.length(), Math.max(SHARE.length(), text.indexOf('/', SHARE.length())));
   }
 
-  /** The same with a QoS that is at most this. */
+  /**
+   * Returns a copy whose QoS is capped at the given value.
+   */
   public Filter atMost(int most) {
     return new Filter(text, Math.min(qos, most), noLocal, retainAsPublished, id);
   }
 
   /**
-   * Refuses what nobody can subscribe to.
-   *
+   * Validates the filter.
    * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER}
    */
   public void check() {
@@ -79,7 +84,7 @@ public record Filter(String text, int qos, boolean noLocal, boolean retainAsPubl
     if (DevicePaths.isAboutAllTopics(paths())) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "the shared subscription '" + text + "' is about all topics",
+          "the shared subscription '" + text + "' covers all topics",
           "Name the first level, with one subscription for each.");
     }
   }

@@ -3,14 +3,13 @@ package io.escrowmq.device.topics.messages;
 import java.util.List;
 
 /**
- * A message on its way to one client.
- *
- * @param qos of this delivery
- * @param retain whether the client is told that it was retained
- * @param filterIds of the subscriptions that want it
- * @param expirySeconds what is left of its expiry, or {@link Extras#FOR_EVER}
- * @param packetId by which the client acknowledges it; 0 with QoS 0
- * @param again whether the client may have had it
+ * A message to be delivered to one client.
+ * @param qos the QoS of this delivery
+ * @param retain the retain flag that is sent to the client
+ * @param filterIds the identifiers of the matching subscriptions
+ * @param expirySeconds the remaining expiry, or {@link Extras#FOR_EVER}
+ * @param packetId the id with which the client acknowledges the message; 0 for QoS 0
+ * @param again whether this may be a redelivery
  */
 public record Outgoing(
     Publication publication,

@@ -4,16 +4,17 @@ import io.escrowmq.spi.protocol.DevicePaths;
 import java.nio.ByteBuffer;
 
 /**
- * A message of a device, or for one. Immutable, if nobody touches the payload.
- *
+ * A message from or to a device. Immutable, provided that the payload is not modified.
  * @param path see {@link DevicePaths}
- * @param payload remaining bytes
+ * @param payload the remaining bytes of the buffer
  * @param qos 0: at most once, 1: at least once, 2: exactly once
- * @param retain whether it is kept for subscribers that come later
+ * @param retain whether the message is retained for later subscribers
  */
 public record Publication(String path, ByteBuffer payload, int qos, boolean retain, Extras extras) {
 
-  /** Roughly what it takes on the wire. */
+  /**
+   * Returns the approximate size on the wire.
+   */
   public int sizeBytes() {
     return path.length() + payload.remaining() + extras.sizeBytes();
   }

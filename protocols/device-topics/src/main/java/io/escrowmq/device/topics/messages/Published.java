@@ -1,21 +1,24 @@
 package io.escrowmq.device.topics.messages;
 
 /**
- * A stored message as devices get it.
- *
- * @param publisher stands for the session that sent it; 0 if none did
- * @param sinceMs from when its expiry counts, milliseconds since the epoch
+ * A stored message in the form in which devices receive it.
+ * @param publisher identifies the session that sent the message; 0 if no session did
+ * @param sinceMs the start of the expiry interval, in milliseconds since the epoch
  */
 public record Published(Publication publication, long publisher, long sinceMs) {
 
-  /** Whether it is not worth delivering any more. */
+  /**
+   * Returns whether the message has expired.
+   */
   public boolean isExpired(long nowMs) {
     long seconds = publication.extras().expirySeconds();
-    // Nothing arrives in no time: a message with 0 has the second in which it was sent.
+    // Delivery always takes some time, so an expiry of 0 is treated as one second.
     return seconds != Extras.FOR_EVER && nowMs - sinceMs >= Math.max(1, seconds) * 1000;
   }
 
-  /** What is left of its expiry, or {@link Extras#FOR_EVER}. */
+  /**
+   * Returns the remaining expiry, or {@link Extras#FOR_EVER}.
+   */
   public long secondsLeft(long nowMs) {
     long seconds = publication.extras().expirySeconds();
     return seconds == Extras.FOR_EVER

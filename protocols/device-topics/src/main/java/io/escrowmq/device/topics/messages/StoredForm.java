@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes ordinary messages of those of devices, and back. Stateless. */
+/**
+ * Converts device messages to ordinary broker messages and back. Stateless.
+ */
 public final class StoredForm {
 
   private static final String KEYS = "mq-keys";
@@ -30,7 +32,9 @@ public final class StoredForm {
   private static final String DELIVER_AT = "mq-deliver-at";
   private static final String PACKED = "mq-packed";
 
-  /** Properties by which devices set and see what other protocols have fields for. */
+  /**
+   * The user properties through which devices set and read values that are message fields in other protocols.
+   */
   private static final Map<String, String> FIELDS =
       Map.of(
           KEYS, MessageProperties.KEYS,
@@ -42,10 +46,9 @@ public final class StoredForm {
   private StoredForm() {}
 
   /**
-   * What the broker is asked to store.
-   *
+   * Builds the send request for a device message.
    * @param publisher as in {@link Published}
-   * @throws BrokerException if the path or the delivery time is none
+   * @throws BrokerException if the path or the delivery time is invalid
    */
   public static SendRequest request(
       Publication message, long publisher, InetSocketAddress from, long nowMs) {
@@ -71,7 +74,9 @@ public final class StoredForm {
         .build();
   }
 
-  /** False if it cannot be told from the stored properties how and where it was said. */
+  /**
+   * Stores a user property as a message property, if possible. Returns false if the user property and its position cannot be reconstructed from the stored properties.
+   */
   private static boolean put(Map<String, String> stored, Extras.Property property) {
     String name = property.name();
     String value = property.value();
@@ -83,7 +88,7 @@ public final class StoredForm {
       if (name.equals(DELIVER_AT) && !value.matches("\\d{1,18}")) {
         throw new BrokerException(
             ErrorCode.INVALID_PARAMETER,
-            "the property " + DELIVER_AT + " is no time",
+            "the property " + DELIVER_AT + " is not a valid time",
             "Write milliseconds since 1970.");
       }
       stored.put(field, value);
@@ -92,7 +97,9 @@ public final class StoredForm {
     return !name.isBlank() && !PropertyNames.isReserved(name) && stored.put(name, value) == null;
   }
 
-  /** A stored message of any protocol, whose bytes stay valid. Never fails. */
+  /**
+   * Converts a stored message of any protocol; the message's bytes must stay valid. Never fails.
+   */
   public static Published of(Message message, String path) {
     Map<String, String> stored = MessageProperties.parse(message.propertiesText());
     Envelope envelope = envelope(stored.get(PropertyNames.DEVICE));
@@ -107,7 +114,7 @@ public final class StoredForm {
     Publication publication =
         new Publication(
             path, body, envelope.qos(), envelope.retain(), envelope.extras().with(properties));
-    // A delayed message is stored when its time has come; a retained copy has no such time.
+    // A delayed message gets its store time when it is due; a retained copy has no store time.
     long sinceMs = message.storeTimeMs() > 0 ? message.storeTimeMs() : message.bornTimeMs();
     return new Published(publication, envelope.publisher(), sinceMs);
   }
@@ -119,7 +126,8 @@ public final class StoredForm {
     try {
       return Envelope.read(new ByteReader(Base64.getDecoder().decode(text)));
     } catch (IllegalArgumentException _) {
-      // No device wrote it: the message is another protocol's, whatever it calls its properties.
+      // No device wrote this envelope: the message is from another protocol, regardless of its
+      // property names.
       return Envelope.FOREIGN;
     }
   }
@@ -138,7 +146,9 @@ public final class StoredForm {
     }
   }
 
-  /** RocketMQ's producers pack long bodies, with zlib unless they are told otherwise. */
+  /**
+   * Decompresses a body. RocketMQ producers compress large bodies, with zlib by default.
+   */
   private static ByteBuffer unpacked(ByteBuffer body, List<Extras.Property> properties) {
     String packing;
     try {

@@ -1,6 +1,5 @@
 /**
- * A message in the words of devices, and how it is stored so that clients of other protocols see an
- * ordinary one. Start at {@code Publication} and {@code StoredForm}.
+ * The message model of devices, and its stored form, which clients of other protocols see as an ordinary message. Start at {@link Publication} and {@link StoredForm}.
  */
 @NullMarked
 package io.escrowmq.device.topics.messages;

@@ -21,9 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes rows in the order in which they changed, one batch at a time: what changes meanwhile
- * shares the next one. A batch that fails is written again until it succeeds. It holds one value
- * for each row that is waiting, and one for each that is on its way. For one thread.
+ * Writes rows in the order in which they changed, one batch at a time; changes made during a write share the next batch. A failed batch is retried until it succeeds. The writer buffers at most one pending and one in-flight value per row. Confined to one thread.
  */
 public final class Journal {
 
@@ -41,16 +39,17 @@ public final class Journal {
 
   private record Row(String table, Bytes key) {}
 
-  /** Rows that are written before any that change later, and who waits for them. */
+  /**
+   * A group of rows that is written before any later change, and the tasks that wait for the write.
+   */
   private static final class Round {
     private final Map<Row, Optional<Bytes>> values = new LinkedHashMap<>();
     private final List<Runnable> waiting = new ArrayList<>();
   }
 
   /**
-   * Has nothing to write.
-   *
-   * @param owner runs a task on the journal's thread, later
+   * Creates an empty writer.
+   * @param owner runs a task asynchronously on the writer's thread
    */
   public Journal(DeviceRows rows, Executor owner) {
     this.rows = rows;
@@ -72,12 +71,16 @@ public final class Journal {
     next.values.put(new Row(table.table(), key), Optional.empty());
   }
 
-  /** Runs a task once all that has changed before the next {@link #flush} is durable. */
+  /**
+   * Runs a task once all changes made before the next {@link #flush} are durable.
+   */
   public void then(Runnable task) {
     next.waiting.add(task);
   }
 
-  /** A row as it is when everything is written. Blocks. */
+  /**
+   * Returns the value of a row, including changes that are not written yet. Blocks.
+   */
   public Optional<Bytes> get(DeviceTable table, Bytes key) {
     Row row = new Row(table.table(), key);
     Optional<Bytes> waiting = next.values.get(row);
@@ -87,7 +90,9 @@ public final class Journal {
     return waiting != null ? waiting : rows.get(row.table(), key).map(TableRow::value);
   }
 
-  /** Goes through the rows that are written and whose keys begin so. Blocks. */
+  /**
+   * Scans the written rows whose keys have the given prefix. Blocks.
+   */
   public void scan(DeviceTable table, Bytes prefix, Consumer<TableRow> each) {
     List<TableRow> page = rows.scan(table.table(), prefix, Optional.empty(), PAGE);
     page.forEach(each);
@@ -97,17 +102,23 @@ public final class Journal {
     }
   }
 
-  /** Whether nothing is on its way, so that {@link #flush} may be called. */
+  /**
+   * Returns whether no write is in flight, so that {@link #flush} may be called.
+   */
   public boolean isIdle() {
     return writing == null;
   }
 
-  /** Why the last batch failed; empty if it did not. */
+  /**
+   * Returns the error of the last batch, or empty if that batch succeeded.
+   */
   public Optional<String> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /** Begins to write what has changed. */
+  /**
+   * Starts writing the pending changes.
+   */
   public void flush() {
     if (next.values.isEmpty() && next.waiting.isEmpty()) {
       return;
@@ -123,7 +134,9 @@ public final class Journal {
     }
   }
 
-  /** Readers last: their offsets speak for every session whose row does not contradict them. */
+  /**
+   * Splits a round into batches. Reader offsets go last, because they apply to every session whose row does not override them.
+   */
   private static Deque<List<Mutation>> batches(Round round) {
     List<Map.Entry<Row, Optional<Bytes>>> ordered = new ArrayList<>(round.values.entrySet());
     ordered.sort(
@@ -163,14 +176,14 @@ public final class Journal {
     try {
       task.run();
     } catch (RuntimeException e) {
-      LOG.error("Something that waited for the rows of devices failed; the others go on", e);
+      LOG.error("A task that waited for device session rows failed; the remaining tasks continue", e);
     }
   }
 
   private void written(Round round, Deque<List<Mutation>> batches, @Nullable Throwable refusal) {
     if (refusal == null) {
       if (failure != null) {
-        LOG.info("The sessions of devices are written again");
+        LOG.info("Device sessions can be written again");
       }
       failure = null;
       batches.removeFirst();
@@ -178,7 +191,7 @@ public final class Journal {
       return;
     }
     if (failure == null) {
-      LOG.warn("The sessions of devices cannot be written: {}; trying again", refusal.getMessage());
+      LOG.warn("Device sessions cannot be written: {}; retrying", refusal.getMessage());
     }
     failure = String.valueOf(refusal.getMessage());
     CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, owner)

@@ -7,22 +7,30 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Connected sessions have had everything below this offset, unless their rows say otherwise. */
+/**
+ * The offset of a queue's head reader. Connected sessions have been offered all messages below this offset, unless their rows say otherwise.
+ */
 public record ReaderRow(QueueId queue, long offset) {
 
   private static final int FORMAT = 1;
 
-  /** The key of its row. */
+  /**
+   * Returns the row key.
+   */
   public Bytes key() {
     return Bytes.wrap(new ByteWriter().text16(queue.topic()).int32(queue.queue()).toArray());
   }
 
-  /** The value of its row. */
+  /**
+   * Returns the row value.
+   */
   public Bytes value() {
     return Bytes.wrap(new ByteWriter().int8(FORMAT).int64(offset).toArray());
   }
 
-  /** All that are stored, by their queues. Blocks. */
+  /**
+   * Returns all stored reader offsets by queue. Blocks.
+   */
   public static Map<QueueId, Long> offsets(Journal journal) {
     Map<QueueId, Long> offsets = new HashMap<>();
     journal.scan(
@@ -35,7 +43,9 @@ public record ReaderRow(QueueId queue, long offset) {
     return offsets;
   }
 
-  /** What a row says. */
+  /**
+   * Decodes a row.
+   */
   public static ReaderRow of(Bytes key, Bytes value) {
     ByteReader name = ByteReader.ofRow("a reader offset", key.toArray());
     ByteReader in = ByteReader.ofRow("a reader offset", value.toArray());

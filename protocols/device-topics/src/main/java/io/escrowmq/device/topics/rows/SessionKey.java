@@ -6,31 +6,38 @@ import io.escrowmq.spi.storage.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * Whose a session is. Nobody takes another user's session by knowing its client id.
- *
- * @param user empty where nobody logs in
+ * Identifies a session by user and client id, so that knowing a client id is not enough to take over another user's session.
+ * @param user empty if authentication is disabled
  */
 public record SessionKey(String user, String clientId) implements Comparable<SessionKey> {
 
   private static final char END = '\0';
 
-  /** The key of its row. */
+  /**
+   * Returns the key of the session row.
+   */
   public Bytes bytes() {
     return Bytes.utf8(user + END + clientId);
   }
 
-  /** The key of a row that belongs to it, or what such keys begin with. */
+  /**
+   * Returns the key, or the key prefix, of a row that belongs to this session.
+   */
   public ByteWriter below(long number) {
     return new ByteWriter().raw(bytes().toArray()).int8(END).int64(number);
   }
 
-  /** Whose a row is, by its key: the session's own, or one below it. */
+  /**
+   * Extracts the session key from the key of a session row or of a row that belongs to a session.
+   */
   public static SessionKey of(Bytes key) {
     String[] parts = key.asUtf8().split(String.valueOf(END), 3);
     return new SessionKey(parts[0], parts.length > 1 ? parts[1] : "");
   }
 
-  /** What stands for it in its messages; never 0. */
+  /**
+   * Returns the number that identifies this session in the messages that it publishes; never 0.
+   */
   public long mark() {
     return ByteBuffer.wrap(Digests.of(user + END + clientId)).getLong() | 1;
   }

@@ -16,16 +16,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All of a session in one row, so that it changes at once.
- *
- * @param incarnation tells it from earlier sessions of its client
- * @param awaySinceMs when its connection ended, milliseconds since the epoch; {@link #CONNECTED}
- *     while it has one
- * @param address from which it connected last
- * @param level in these queues it has had everything below the offset; while it is connected, also
- *     everything below that of the {@link ReaderRow}. A queue that is not listed has 0 here
- * @param behind in these queues it has had everything below the offset, and no more
- * @param flights messages that it was sent and has not finished, oldest first
+ * The complete state of a session, in one row so that it changes atomically.
+ * @param incarnation distinguishes the session from earlier sessions of the same client
+ * @param awaySinceMs the time of the disconnect, in milliseconds since the epoch; {@link #CONNECTED} while connected
+ * @param address the address of the last connection
+ * @param level the offsets of the queues in which the session is caught up. The session has been offered all messages below the offset and, while connected, also all below the offset of the {@link ReaderRow}. An unlisted queue has offset 0
+ * @param behind the exact offsets of the queues in which the session lags
+ * @param flights the unacknowledged messages, oldest first
  */
 public record SessionRow(
     long incarnation,
@@ -51,19 +48,16 @@ public record SessionRow(
 
   /**
    * A subscription.
-   *
-   * @param from where it begins, in queues in which the session was not yet there
-   * @param retainedAfter the last path whose retained message it has had, empty before the first;
-   *     null if it has had all
-   * @param sinceMs when it asked for those, milliseconds since the epoch; 0 if it has had all
+   * @param from the start offsets, for the queues in which the session had not reached them yet
+   * @param retainedAfter the last path whose retained message was sent; empty before the first, null after the last
+   * @param sinceMs when the retained messages were requested, in milliseconds since the epoch; 0 after the last
    */
   public record Wanted(
       Filter filter, Map<QueueId, Long> from, @Nullable String retainedAfter, long sinceMs) {}
 
   /**
-   * A message that was sent.
-   *
-   * @param released whether the client has it, and is told to release its id
+   * A message that was sent and is not fully acknowledged.
+   * @param released whether the client has received the message and is being sent the release of its packet id
    */
   public record Unfinished(
       int packetId,
@@ -73,10 +67,14 @@ public record SessionRow(
       List<Integer> filterIds,
       Source source) {}
 
-  /** Where a message is found again. */
+  /**
+   * The location from which a message is read for redelivery.
+   */
   public sealed interface Source {
 
-    /** The topic that it was sent to. */
+    /**
+     * Returns the topic of the message.
+     */
     default String topic() {
       return switch (this) {
         case InQueue it -> it.queue().topic();
@@ -85,43 +83,51 @@ public record SessionRow(
     }
   }
 
-  /** In a queue. */
+  /**
+   * A location in a queue.
+   */
   public record InQueue(QueueId queue, long offset) implements Source {}
 
   /**
-   * Among the retained ones.
-   *
-   * @param version tells it from others that the path has had, or will have
+   * The retained message of a path.
+   * @param version distinguishes the message from earlier and later retained messages of the path
    */
   public record OfPath(String path, long version) implements Source {
 
-    /** Of the retained message of a path, whose properties have its unique key. */
+    /**
+     * Returns the location of a retained message. The version is a digest of the properties, which include the unique key.
+     */
     public static OfPath of(String path, Message retained) {
       return new OfPath(path, ByteBuffer.wrap(Digests.of(retained.propertiesText())).getLong());
     }
   }
 
-  /** A new session. */
+  /**
+   * Returns the row of a new session.
+   */
   public static SessionRow empty(long incarnation) {
     return new SessionRow(incarnation, 0, CONNECTED, "", List.of(), Map.of(), Map.of(), List.of());
   }
 
-  /** The first offset of a queue that it has not had, if it is away. */
+  /**
+   * Returns the first offset of a queue that a disconnected session has not been offered.
+   */
   public long cursor(QueueId queue) {
     Long exact = behind.get(queue);
     return exact != null ? exact : level.getOrDefault(queue, 0L);
   }
 
-  /** The same whether it is away or not, with the stored offset of the queue's reader. */
+  /**
+   * Like {@link #cursor}, but also valid for a connected session, given the stored offset of the queue's reader.
+   */
   public long cursorAfterCrash(QueueId queue, long reader) {
     boolean follows = awaySinceMs == CONNECTED && !behind.containsKey(queue);
     return follows ? Math.max(cursor(queue), reader) : cursor(queue);
   }
 
   /**
-   * This row after a crash, which ended its connection.
-   *
-   * @param readers the stored offsets of the queues that it reads
+   * Returns this row as it is after a crash has ended the connection.
+   * @param readers the stored reader offsets of the subscribed queues
    */
   public SessionRow left(long nowMs, Map<QueueId, Long> readers) {
     Map<QueueId, Long> reached = new HashMap<>(level);
@@ -131,7 +137,9 @@ public record SessionRow(
         incarnation, expirySeconds, nowMs, address, filters, reached, behind, flights);
   }
 
-  /** The value of its row. */
+  /**
+   * Returns the row value.
+   */
   public Bytes value() {
     ByteWriter out = new ByteWriter().int8(FORMAT).int64(incarnation);
     out.int32(expirySeconds).int64(awaySinceMs).text16(address).int16(filters.size());
@@ -188,7 +196,9 @@ public record SessionRow(
     return set ? bit : 0;
   }
 
-  /** What a row says. */
+  /**
+   * Decodes a row.
+   */
   public static SessionRow of(Bytes value) {
     ByteReader in = ByteReader.ofRow("a device session", value.toArray());
     DeviceTable.SESSIONS.requireFormat(in.uint8(), FORMAT);

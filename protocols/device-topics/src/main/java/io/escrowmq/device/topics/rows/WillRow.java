@@ -11,22 +11,25 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 
 /**
- * What is sent for a client that vanishes.
- *
- * @param from the client's address, for its rights
- * @param login tells the secret with which it had logged in from others; 0 if it had none
- * @param delaySeconds how long after the connection's end
+ * The stored will of a client.
+ * @param from the client's address, for permission checks
+ * @param login a fingerprint of the secret with which the client logged in; 0 if there was none
+ * @param delaySeconds the delay after the disconnect
  */
 public record WillRow(InetAddress from, long login, long delaySeconds, Publication message) {
 
   private static final int FORMAT = 1;
 
-  /** The {@link #login} of a user, for the row with this key. */
+  /**
+   * Computes the {@link #login} of a user for the row with the given key.
+   */
   public static long loginOf(Principal user, Bytes key) {
     return ByteBuffer.wrap(user.keyed("HmacSHA256").doFinal(key.toArray())).getLong();
   }
 
-  /** The value of its row. */
+  /**
+   * Returns the row value.
+   */
   public Bytes value() {
     byte[] payload = new byte[message.payload().remaining()];
     message.payload().duplicate().get(payload);
@@ -36,7 +39,9 @@ public record WillRow(InetAddress from, long login, long delaySeconds, Publicati
         new Envelope(message.qos(), message.retain(), 0, message.extras()).write(out).toArray());
   }
 
-  /** What a row says. */
+  /**
+   * Decodes a row.
+   */
   public static WillRow of(Bytes value) {
     ByteReader in = ByteReader.ofRow("a will", value.toArray());
     DeviceTable.WILLS.requireFormat(in.uint8(), FORMAT);

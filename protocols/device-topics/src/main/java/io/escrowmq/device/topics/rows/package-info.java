@@ -1,6 +1,5 @@
 /**
- * What sessions keep in the store ({@code docs/formats/devices.md}), and the journal that writes it
- * in order. Start at {@code SessionRow} and {@code Journal}.
+ * The rows in which sessions are persisted ({@code docs/formats/devices.md}), and the writer that stores them in order. Start at {@code SessionRow} and {@link Journal}.
  */
 @NullMarked
 package io.escrowmq.device.topics.rows;

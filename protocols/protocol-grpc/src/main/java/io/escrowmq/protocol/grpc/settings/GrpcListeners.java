@@ -8,7 +8,9 @@ import io.escrowmq.spi.protocol.ServerPlan;
 import java.util.Map;
 import java.util.Optional;
 
-/** As {@link LaterListeners}, and as safe as what else the server listens to. */
+/**
+ * Like {@link LaterListeners}, with a default TLS mode that is as strict as that of the server's other listeners.
+ */
 public final class GrpcListeners implements ListenerRules {
 
   private static final String ID = GrpcOptions.ID;
@@ -22,7 +24,9 @@ public final class GrpcListeners implements ListenerRules {
     return options;
   }
 
-  /** As safe as what else the server listens to. */
+  /**
+   * Returns the TLS mode, which by default is as strict as that of the server's other listeners.
+   */
   private static String tls(ServerPlan plan) {
     boolean open = plan.isOn(REMOTING) && !TlsMode.isEnforced(plan.of(REMOTING));
     return plan.of(ID)
@@ -41,8 +45,7 @@ public final class GrpcListeners implements ListenerRules {
   public Optional<String> notice(ServerPlan plan) {
     return LATER.lacksPort(plan)
         ? Optional.of(
-            "gRPC is off: this server is several brokers to its clients; set escrowmq.grpc.port to"
-                + " serve those of gRPC too")
+            "gRPC is off: this server appears to its clients as several brokers; set" + " escrowmq.grpc.port to serve gRPC clients too")
         : Optional.empty();
   }
 }

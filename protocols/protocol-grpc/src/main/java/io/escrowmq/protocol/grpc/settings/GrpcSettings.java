@@ -10,10 +10,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What is set for a listener; {@link GrpcOptions} says what it means.
- *
- * @param port 0 picks a free one
- * @param certificate empty: the server makes one of its own
+ * The settings of a listener, which {@link GrpcOptions} describes.
+ * @param port 0 picks a free port
+ * @param certificate empty for a self-signed certificate
  */
 public record GrpcSettings(
     String bindAddress,
@@ -24,12 +23,16 @@ public record GrpcSettings(
     Limits limits,
     int eventLoops) {
 
-  /** What every key begins with, without the dot. */
+  /**
+   * The prefix of every key, without the trailing dot.
+   */
   public static final String PREFIX = "escrowmq.grpc";
 
   private static final int MOST = 1_000_000;
 
-  /** Bounds per server and connection. */
+  /**
+   * The limits per server and per connection.
+   */
   public record Limits(
       int connections,
       int connectionsPerAddress,
@@ -40,9 +43,8 @@ public record GrpcSettings(
       Duration idle) {}
 
   /**
-   * Reads the options of a listener.
-   *
-   * @throws io.escrowmq.spi.protocol.BrokerException if one cannot be used
+   * Parses the options of a listener.
+   * @throws io.escrowmq.spi.protocol.BrokerException if an option is invalid
    */
   public static GrpcSettings parse(ProtocolSettings settings) {
     ProtocolOptions options = new ProtocolOptions(PREFIX, settings.options());

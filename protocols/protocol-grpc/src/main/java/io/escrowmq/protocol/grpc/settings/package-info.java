@@ -1,7 +1,5 @@
 /**
- * What operators set for the gRPC protocol: {@code GrpcOptions} has it with its meaning, {@code
- * GrpcListeners} says what follows where nothing is set, {@code GrpcSettings} is what a listener
- * gets.
+ * The settings of the gRPC protocol. {@code GrpcOptions} defines and describes them, {@link GrpcListeners} derives the defaults, and {@code GrpcSettings} holds the values for one listener.
  */
 @NullMarked
 package io.escrowmq.protocol.grpc.settings;

@@ -10,15 +10,16 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message's body as XML can have it. What is no text, or has characters that XML does not know,
- * is Base64; the property {@link #ENCODING} says so, in both directions.
+ * A message body in a form that XML can carry. A body that is not text, or has characters that XML forbids, is Base64-encoded; the property {@link #ENCODING} indicates that in both directions.
  */
 public record BodyText(String text, boolean base64) {
 
   static final String ENCODING = "EMQ_BODY";
   static final String BASE64 = "base64";
 
-  /** A body that is text. */
+  /**
+   * Wraps a text body.
+   */
   public static BodyText of(String text) {
     return XmlWriting.canHave(text)
         ? new BodyText(text, false)
@@ -26,9 +27,8 @@ public record BodyText(String text, boolean base64) {
   }
 
   /**
-   * The body that somebody sends.
-   *
-   * @param encoding what the property says; null if it is not there
+   * Decodes the body of a send request.
+   * @param encoding the value of the encoding property; null if it is absent
    */
   static ByteBuffer bytes(String text, @Nullable String encoding) {
     if (encoding == null) {
@@ -44,7 +44,9 @@ public record BodyText(String text, boolean base64) {
     }
   }
 
-  /** What the SDKs call the MD5 of a body: that of its text. */
+  /**
+   * Returns the body MD5 as the SDKs define it: the digest of the body's text.
+   */
   static String md5(String text) {
     try {
       byte[] digest = MessageDigest.getInstance("MD5").digest(text.getBytes(UTF_8));

@@ -3,8 +3,7 @@ package io.escrowmq.protocol.http.alibaba;
 import java.util.Map;
 
 /**
- * A refusal in the words that the SDKs know (source:
- * https://help.aliyun.com/document_detail/274496.html).
+ * An error with the codes that the SDKs know (source: https://help.aliyun.com/document_detail/274496.html).
  */
 public record ErrorAnswer(int status, String code, String message) {
 
@@ -28,33 +27,32 @@ public record ErrorAnswer(int status, String code, String message) {
           "THROTTLED", TOO_MUCH,
           "TOO_MANY_LOGINS", TOO_MUCH);
 
-  /** What consumers are told when nothing came in time: to the SDKs that is an error. */
+  /**
+   * The response to a poll that timed out without messages, which the SDKs expect as an error.
+   */
   public static final ErrorAnswer NOTHING =
       new ErrorAnswer(NOT_FOUND, ReceiptFault.GONE, "There is no message.");
 
   /**
-   * A refusal of the server.
-   *
-   * @param code the server's own, for programs
-   * @param message what happened, why, and what to do next
+   * Converts an error of the server.
+   * @param code the server's own machine-readable code
+   * @param message the error, its cause and the remedy
    */
   public static ErrorAnswer of(int status, String code, String message) {
     if (status == UNAUTHORIZED) {
-      // Their library for HTTP would look for another way to log in.
+      // On a 401 the SDKs' HTTP library would try another authentication scheme.
       return new ErrorAnswer(
           FORBIDDEN,
           "SignatureDoesNotMatch",
-          "The request is not signed by a user of this server. Give the SDK a user's name as access"
-              + " key and his secret as secret key.");
+          "The request is not signed by a user of this server. Give the SDK a user's name" + " as access key and that user's secret as secret key.");
     }
     String usual = status < FAULT_OF_SERVER ? "InvalidArgument" : "InternalError";
     return new ErrorAnswer(status, CODES.getOrDefault(code, usual), message);
   }
 
   /**
-   * All four elements, because some SDKs fail without them.
-   *
-   * @param requestId what the client shows to its user
+   * Serializes the error with all four elements, because some SDKs fail without them.
+   * @param requestId the id that the client shows to its user
    */
   public byte[] xml(String requestId) {
     XmlWriting xml = new XmlWriting(ERROR);

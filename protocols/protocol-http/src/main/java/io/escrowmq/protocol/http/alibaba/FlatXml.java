@@ -25,9 +25,7 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * A document of the only form that SDKs send: an element, and in it others that have nothing but
- * text. One that declares anything is refused, so that it is as long as it looks, and comes from
- * nowhere else. Immutable.
+ * An XML document in the only form that the SDKs send: a root element whose children contain only text. A document with a DTD is rejected, so that it can neither expand entities nor load external content. Immutable.
  */
 final class FlatXml {
 
@@ -37,7 +35,7 @@ final class FlatXml {
   private static final Pattern DECLARED_ENCODING =
       Pattern.compile("<\\?xml\\s[^>]*encoding\\s*=\\s*[\"']([^\"']*)");
 
-  // A character for each byte.
+  // One character per byte.
   private static final String UTF_8_MARK = "\357\273\277";
   private static final List<String> UTF_16_MARKS = List.of("\376\377", "\377\376");
 
@@ -50,10 +48,9 @@ final class FlatXml {
   }
 
   /**
-   * Reads it.
-   *
-   * @param root name of the outer element
-   * @throws BrokerException if it is something else
+   * Parses a document.
+   * @param root the name of the root element
+   * @throws BrokerException if the document has another form
    */
   static FlatXml read(String root, ByteBuffer body) {
     byte[] bytes = new byte[body.remaining()];
@@ -61,13 +58,12 @@ final class FlatXml {
     try {
       return new FlatXml(elements(root, strict().createXMLStreamReader(characters(bytes))));
     } catch (XMLStreamException e) {
-      throw refused("The body is no XML that can be read: " + e.getMessage());
+      throw refused("The body is not valid XML: " + e.getMessage());
     }
   }
 
   /**
-   * The parser must not decode bytes itself: it prints a line to standard error for each document
-   * with a wrong one, which would let clients flood the server's output.
+   * The parser must not decode the bytes itself: it prints a line to standard error for each document with an invalid byte, which would let clients flood the server's output.
    */
   private static Reader characters(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, DECLARATION_BYTES), ISO_8859_1);
@@ -76,7 +72,9 @@ final class FlatXml {
         new ByteArrayInputStream(bytes, from, bytes.length - from), encoding(start).newDecoder());
   }
 
-  /** By the byte order mark, or else the declaration (XML 1.0, section 4.3.3). */
+  /**
+   * Detects the encoding from the byte order mark, or else from the declaration (XML 1.0, section 4.3.3).
+   */
   private static Charset encoding(String start) {
     if (UTF_16_MARKS.stream().anyMatch(start::startsWith)) {
       return UTF_16;
@@ -92,22 +90,25 @@ final class FlatXml {
     }
   }
 
-  /** A new one each time: nobody promises that a factory is thread-safe. */
+  /**
+   * Creates a new factory each time, because factories are not guaranteed to be thread-safe.
+   */
   private static XMLInputFactory strict() {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
     factory.setProperty("jdk.xml.dtd.support", "deny");
-    // Without declarations there are none but &lt; and the like, of which a text may have many.
+    // Without a DTD only the predefined entities such as &lt; exist, and a text may contain many of
+    // them.
     factory.setProperty("jdk.xml.maxGeneralEntitySizeLimit", "0");
     factory.setProperty("jdk.xml.totalEntitySizeLimit", "0");
     return factory;
   }
 
   private static List<Element> elements(String root, XMLStreamReader in) throws XMLStreamException {
-    // Text where an element is expected, and the reverse, end in an exception.
+    // Text in place of an element, or the reverse, throws an exception.
     int first = in.nextTag();
     if (first != XMLStreamConstants.START_ELEMENT || !in.getLocalName().equals(root)) {
-      throw refused("The body is no '" + root + "'");
+      throw refused("The root element of the body is not '" + root + "'");
     }
     List<Element> elements = new ArrayList<>();
     while (in.nextTag() == XMLStreamConstants.START_ELEMENT) {
@@ -126,15 +127,19 @@ final class FlatXml {
     return new BrokerException(
         ErrorCode.INVALID_PARAMETER,
         ForeignText.inOneLine(why),
-        "docs/http.md says what Alibaba's SDKs can do here.");
+        "docs/http.md describes what Alibaba's SDKs can do here.");
   }
 
-  /** The texts of all elements with this name. */
+  /**
+   * Returns the text of every element with this name.
+   */
   List<String> all(String name) {
     return elements.stream().filter(it -> it.name().equals(name)).map(Element::text).toList();
   }
 
-  /** The text of the only element with this name. */
+  /**
+   * Returns the text of an element that may occur at most once.
+   */
   Optional<String> one(String name) {
     List<String> all = all(name);
     if (all.size() > 1) {
@@ -143,14 +148,16 @@ final class FlatXml {
     return all.stream().findFirst();
   }
 
-  /** Refuses elements with other names: what they ask for would not happen. */
+  /**
+   * Rejects elements with other names, whose requests would otherwise be silently ignored.
+   */
   FlatXml only(Set<String> names) {
     for (Element element : elements) {
       if (!names.contains(element.name())) {
         throw refused(
             "The body has an element '"
                 + element.name()
-                + "' that means nothing here; there are: "
+                + "' that is not supported here; there are: "
                 + String.join(", ", new TreeSet<>(names)));
       }
     }

@@ -13,14 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What producers say about their half messages.
- *
- * @param topic where these go
- * @param clientId who decides, for the audit record
+ * Applies the decisions of producers on their half messages.
+ * @param topic the topic of the half messages
+ * @param clientId the deciding client, for the audit record
  */
 public record HalfDecisions(TransactionServices transactions, String topic, String clientId) {
 
-  /** The handle of a half message that was just sent, as the server shows it everywhere else. */
+  /**
+   * Returns the handle of a newly sent half message, in the format that the server uses elsewhere.
+   */
   static String handle(SendReceipt receipt) {
     return new HoldId(receipt.positions().getFirst(), receipt.queueOffset()).toString();
   }
@@ -35,7 +36,9 @@ public record HalfDecisions(TransactionServices transactions, String topic, Stri
     }
   }
 
-  /** Decides them all in the same way; completes with those that stay as they are. */
+  /**
+   * Applies the same decision to all handles, and completes with those that failed.
+   */
   public CompletionStage<List<ReceiptFault>> take(Decision decision, List<String> handles) {
     List<CompletableFuture<Optional<ReceiptFault>>> faults =
         handles.stream().map(handle -> take(decision, handle).toCompletableFuture()).toList();

@@ -18,13 +18,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Undecided half messages, for producers that look by themselves. A message is given out when its
- * first question is due, and then every 10 seconds until it is decided. How often that was is
- * forgotten when the server stops. Thread-safe.
+ * Serves undecided half messages to producers that poll for them. A message is first returned when its first check-back is due, and then every 10 seconds until it is decided. The attempt counts are lost when the server stops. Thread-safe.
  */
 public final class HalfMessages {
 
-  /** So long a producer has a message for itself. */
+  /**
+   * How long a returned message is reserved for one producer.
+   */
   public static final Duration TURN = Duration.ofSeconds(10);
 
   private static final long PAUSE_MS = 1_000;
@@ -35,7 +35,9 @@ public final class HalfMessages {
   private final TimeSource time;
   private final Executor blocking;
 
-  /** By handle. Whose turn is longest ago is forgotten first, and may be given out too early. */
+  /**
+   * The leases by handle. The least recently used is evicted first, and its message may then be returned too early.
+   */
   private final Map<String, Turn> turns =
       new LinkedHashMap<>(PAGE, USUAL_LOAD, true) {
         private static final long serialVersionUID = 1L;
@@ -49,25 +51,22 @@ public final class HalfMessages {
   private record Turn(int times, long firstMs, long endNanos) {}
 
   /**
-   * One that a producer has to decide.
-   *
-   * @param times how often it was given out, this time included
-   * @param firstMs when that was first, milliseconds since the epoch
+   * A half message that a producer must decide.
+   * @param times how often the message was returned, including this time
+   * @param firstMs when it was first returned, in milliseconds since the epoch
    */
   public record Half(String handle, Message message, int times, long firstMs) {}
 
   /**
-   * What a producer wants.
-   *
-   * @param checks those of a caller who may decide about them
-   * @param topic where they go
-   * @param most how many are wanted
+   * A producer's poll.
+   * @param checks the check-back operations of a caller that may decide the transactions
+   * @param topic the topic of the half messages
+   * @param most the maximum number of messages
    */
   public record Wish(PullChecks checks, String topic, int most) {}
 
   /**
-   * Nothing was given out yet.
-   *
+   * Creates a poller without leases.
    * @param blocking starts a thread for each task
    */
   public HalfMessages(TimeSource time, Executor blocking) {
@@ -76,10 +75,8 @@ public final class HalfMessages {
   }
 
   /**
-   * Those that are due, or none if there are none within the time. Looks for the first time before
-   * it returns, which blocks; while it waits it holds no thread.
-   *
-   * @param open false once nobody waits any more
+   * Returns the half messages that are due, or none after the timeout. The first poll runs before this method returns, and blocks; waiting holds no thread.
+   * @param open false once the client no longer waits
    */
   public CompletionStage<List<Half>> await(Wish wish, Duration atMost, BooleanSupplier open) {
     CompletableFuture<List<Half>> found = new CompletableFuture<>();
@@ -87,7 +84,9 @@ public final class HalfMessages {
     return found;
   }
 
-  /** Looks every now and then: what is due announces itself to nobody. */
+  /**
+   * Polls periodically, because there is no notification when a check-back becomes due.
+   */
   private void look(
       Wish wish, long endNanos, BooleanSupplier open, CompletableFuture<List<Half>> found) {
     try {
@@ -99,7 +98,7 @@ public final class HalfMessages {
             .execute(() -> look(wish, endNanos, open, found));
       }
     } catch (RuntimeException e) {
-      // Top of a thread: whoever waits is told.
+      // Top-level handler: the failure is passed to the waiting request.
       found.completeExceptionally(e);
     }
   }
@@ -121,7 +120,7 @@ public final class HalfMessages {
   }
 
   private Optional<Half> take(PullChecks checks, String group, TransactionEntry entry) {
-    // Nobody is connected for the group, so the time of its first question stays as it is.
+    // No producer of the group is connected, so the time of the first check-back never advances.
     boolean isDue = entry.open().filter(it -> it.nextCheckAtMs() <= time.nowMs()).isPresent();
     Optional<Turn> turn = isDue ? next(entry.handle()) : Optional.empty();
     return turn.flatMap(it ->
@@ -130,7 +129,9 @@ public final class HalfMessages {
             .map(message -> new Half(entry.handle(), message, it.times(), it.firstMs())));
   }
 
-  /** The next turn of a message; empty if somebody has it. */
+  /**
+   * Leases a message; empty if it is still leased.
+   */
   private synchronized Optional<Turn> next(String handle) {
     Turn last = turns.get(handle);
     long now = time.nanos();

@@ -6,28 +6,37 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Properties as {@code name:value|name:value|}. The SDKs neither take nor give back others than the
- * application's, and those that have a meaning here. Stateless.
+ * Encodes properties as {@code name:value|name:value|}. The SDKs send and receive only user properties and those defined here. Stateless.
  */
 public final class PropertyText {
 
-  /** By which people find the message. */
+  /**
+   * The keys by which operators find the message.
+   */
   public static final String KEYS = "KEYS";
 
-  /** Messages with the same one are delivered in order. */
+  /**
+   * Messages with the same ordering key are delivered in order.
+   */
   public static final String ORDERING_KEY = "__SHARDINGKEY";
 
-  /** Earliest delivery, milliseconds since the epoch. */
+  /**
+   * The earliest delivery time, in milliseconds since the epoch.
+   */
   public static final String DELIVER_AT = "__STARTDELIVERTIME";
 
-  /** Makes it a half message: after so many seconds its producer may be asked about it. */
+  /**
+   * Marks a half message, and gives the seconds until its first check-back.
+   */
   static final String CHECK_AFTER = "__TransCheckT";
 
   private static final Pattern SEPARATOR = Pattern.compile("[:|]");
 
   private PropertyText() {}
 
-  /** Properties by their names, in a map of the caller's own. */
+  /**
+   * Parses the properties into a new mutable map.
+   */
   static Map<String, String> read(String text) {
     Map<String, String> properties = new TreeMap<>();
     for (String part : text.split("\\|", -1)) {
@@ -42,8 +51,7 @@ public final class PropertyText {
   }
 
   /**
-   * The text. What a reader would take for something else is left out: what is empty, and what has
-   * one of the separators in it.
+   * Formats the properties. Entries that a reader would misparse are omitted: those with an empty name or value, or with a separator.
    */
   static String write(Map<String, String> properties) {
     return properties.entrySet().stream()

@@ -6,20 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Why a client's word about one of its messages did not count. */
+/**
+ * The reason why the acknowledgement or decision for one receipt failed.
+ */
 public record ReceiptFault(String receipt, String code, String message) {
 
   static final String RECEIPT = "ReceiptHandle";
 
-  /** The time for the message is over, or it is gone. */
+  /**
+   * The lease has expired, or the message no longer exists.
+   */
   static final String GONE = "MessageNotExist";
 
   private static final String MADE_UP = "ReceiptHandleError";
 
   /**
-   * Those of some receipts.
-   *
-   * @param outcomes one for each receipt, in their order
+   * Returns the faults among the outcomes.
+   * @param outcomes one for each receipt, in the same order
    */
   public static List<ReceiptFault> of(List<String> receipts, List<Outcome> outcomes) {
     List<ReceiptFault> faults = new ArrayList<>();
@@ -27,24 +30,28 @@ public record ReceiptFault(String receipt, String code, String message) {
       String receipt = receipts.get(i);
       switch (outcomes.get(i)) {
         case DONE -> {
-          // Nothing is wrong with it.
+          // No fault.
         }
         case STALE ->
             faults.add(
                 new ReceiptFault(
-                    receipt, GONE, "Its time was over: the message is delivered again."));
+                    receipt, GONE, "The lease has expired: the message will be redelivered."));
         case UNKNOWN -> faults.add(unknown(receipt));
       }
     }
     return faults;
   }
 
-  /** Nobody was ever given this receipt for such a message. */
+  /**
+   * Returns the fault for a receipt that was never issued for such a message.
+   */
   static ReceiptFault unknown(String receipt) {
-    return new ReceiptFault(receipt, MADE_UP, "No message was handed over here by this receipt.");
+    return new ReceiptFault(receipt, MADE_UP, "No message was delivered here with this receipt.");
   }
 
-  /** The receipts in a request. */
+  /**
+   * Parses the receipts in a request.
+   */
   public static List<String> receipts(ByteBuffer xml) {
     List<String> receipts = FlatXml.read("ReceiptHandles", xml).only(Set.of(RECEIPT)).all(RECEIPT);
     if (receipts.isEmpty()) {
@@ -53,7 +60,9 @@ public record ReceiptFault(String receipt, String code, String message) {
     return receipts;
   }
 
-  /** What the client is told: the others counted. */
+  /**
+   * Serializes the faults; all other receipts succeeded.
+   */
   public static byte[] answer(List<ReceiptFault> faults) {
     XmlWriting xml = new XmlWriting("Errors");
     for (ReceiptFault fault : faults) {

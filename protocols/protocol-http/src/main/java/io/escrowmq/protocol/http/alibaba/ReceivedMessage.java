@@ -5,11 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A message for its consumer, or a half message for its producer.
- *
- * @param id what its producer was told
- * @param receipt by which it is acknowledged or decided
- * @param properties by the names in {@link PropertyText}; empty ones are left out
+ * A message for a consumer, or a half message for its producer.
+ * @param id the message id that the producer received
+ * @param receipt the receipt with which the message is acknowledged or decided
+ * @param properties keyed by the names in {@link PropertyText}; empty values are omitted
  */
 public record ReceivedMessage(
     String id,
@@ -20,22 +19,25 @@ public record ReceivedMessage(
     Turn turn) {
 
   /**
-   * When it is whose. Times are milliseconds since the epoch.
-   *
-   * @param bornMs when it was sent
-   * @param firstMs when somebody got it first
-   * @param nextMs when it is given out again, if nobody says what became of it
-   * @param times how often it was given out, this time included
+   * The delivery history of a message. Times are in milliseconds since the epoch.
+   * @param bornMs the send time
+   * @param firstMs the time of the first delivery
+   * @param nextMs the time of the next delivery, unless the message is settled
+   * @param times the number of deliveries, including this one
    */
   public record Turn(long bornMs, long firstMs, long nextMs, int times) {}
 
-  /** The same for the producer who has to decide it. */
+  /**
+   * Returns a copy for the producer that must decide the message.
+   */
   public ReceivedMessage asHalf(String handle, long firstMs, int times) {
     Turn asked = new Turn(turn.bornMs(), firstMs, turn.nextMs(), times);
     return new ReceivedMessage(id, handle, tag, properties, body, asked);
   }
 
-  /** What a client gets that asked for messages. */
+  /**
+   * Serializes the response to a poll.
+   */
   public static byte[] answer(List<ReceivedMessage> messages) {
     XmlWriting xml = new XmlWriting("Messages");
     messages.forEach(message -> message.write(xml));

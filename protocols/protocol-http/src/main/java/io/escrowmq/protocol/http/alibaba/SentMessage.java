@@ -14,10 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a producer sends.
- *
- * @param checkAfterSeconds present for a half message: when its producer may be asked about it
- * @param bodyMd5 of the body as it was sent
+ * A message that a producer sends.
+ * @param checkAfterSeconds present for a half message: the delay until its first check-back
+ * @param bodyMd5 the digest of the body as it was sent
  */
 public record SentMessage(PlainMessage message, OptionalLong checkAfterSeconds, String bodyMd5) {
 
@@ -29,9 +28,8 @@ public record SentMessage(PlainMessage message, OptionalLong checkAfterSeconds, 
   private static final long MOST_CHECK_SECONDS = Duration.ofDays(7).toSeconds();
 
   /**
-   * Reads one.
-   *
-   * @throws io.escrowmq.spi.protocol.BrokerException if it cannot be sent as it was meant
+   * Parses a send request.
+   * @throws io.escrowmq.spi.protocol.BrokerException if the request is invalid
    */
   public static SentMessage read(String topic, ByteBuffer xml) {
     FlatXml request = FlatXml.read(MESSAGE, xml).only(Set.of(BODY, TAG, PROPERTIES));
@@ -68,12 +66,16 @@ public record SentMessage(PlainMessage message, OptionalLong checkAfterSeconds, 
     return OptionalLong.of(Long.parseLong(text));
   }
 
-  /** Whose transactions those on the topic are: the SDKs name no group when they begin one. */
+  /**
+   * Returns the producer group for the transactions of a topic, because the SDKs send no group when they begin one.
+   */
   public static String producerGroup(String topic) {
     return "HTTP_" + topic;
   }
 
-  /** What the broker is asked to store, or to hold; see {@link PlainMessage#request}. */
+  /**
+   * Builds the request that stores or holds the message; see {@link PlainMessage#request}.
+   */
   public SendRequest request(String clientId, InetSocketAddress from, long nowMs) {
     String group = producerGroup(message.topic());
     if (checkAfterSeconds.isEmpty()) {
@@ -89,7 +91,9 @@ public record SentMessage(PlainMessage message, OptionalLong checkAfterSeconds, 
         .build();
   }
 
-  /** What the producer is told; of a half message also the handle by which he decides it. */
+  /**
+   * Serializes the response, which for a half message includes the handle for deciding it.
+   */
   public byte[] answer(SendReceipt receipt) {
     XmlWriting xml = new XmlWriting(MESSAGE);
     xml.text("MessageId", receipt.uniqueKey());

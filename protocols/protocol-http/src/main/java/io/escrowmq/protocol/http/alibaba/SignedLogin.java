@@ -21,15 +21,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Who sends a request, by a signature over its address and some headers: {@code Authorization: MQ
- * user:signature}. It says nothing about the body, and holds for that one request only.
- *
- * @param signature Base64
- * @param signed a character for each byte
+ * Authenticates a request by a signature over its URL and some headers: {@code Authorization: MQ user:signature}. The signature does not cover the body, and is valid for that one request only.
+ * @param signature in Base64
+ * @param signed the signed text, with one character per byte
  */
 public record SignedLogin(String name, String signature, String signed) {
 
-  /** What no request can say: a signature is good for its own request, and for no later one. */
+  /**
+   * A value that no request header can have, so that a signature never authenticates a later request on the connection.
+   */
   public static final String NO_HEADER = "\n";
 
   private static final String SCHEME = "MQ ";
@@ -38,10 +38,9 @@ public record SignedLogin(String name, String signature, String signed) {
   private static final Duration LONGEST = Duration.ofMinutes(15);
 
   /**
-   * What the request says; empty if it is not signed.
-   *
+   * Parses the signature of a request; empty if the request is unsigned.
    * @param nowMs milliseconds since the epoch
-   * @throws BrokerException if it was signed at another time
+   * @throws BrokerException if the request's date is invalid or too far from the current time
    */
   public static Optional<SignedLogin> of(HttpRequest head, long nowMs) {
     String header = head.headers().get(HttpHeaderNames.AUTHORIZATION, "");
@@ -55,7 +54,9 @@ public record SignedLogin(String name, String signature, String signed) {
             header.substring(SCHEME.length(), colon), header.substring(colon + 1), signed(head)));
   }
 
-  /** Who has read a request on its way must not be able to send it again for ever. */
+  /**
+   * Limits the time in which an intercepted request can be replayed.
+   */
   private static void checkDate(String date, long nowMs) {
     try {
       Instant signedAt = Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date));
@@ -63,7 +64,7 @@ public record SignedLogin(String name, String signature, String signed) {
         return;
       }
     } catch (DateTimeException e) {
-      throw otherTime("its header Date is no date");
+      throw otherTime("its Date header is not a valid date");
     }
     throw otherTime("it was signed at " + date + ", and here it is " + Instant.ofEpochMilli(nowMs));
   }
@@ -71,7 +72,7 @@ public record SignedLogin(String name, String signature, String signed) {
   private static BrokerException otherTime(String why) {
     return new BrokerException(
         ErrorCode.NO_PERMISSION,
-        "The request's signature does not count: " + why,
+        "The request's signature is not accepted: " + why,
         "Set the clocks of client and server; they may differ by up to "
             + LONGEST.toMinutes()
             + " minutes.");
@@ -95,7 +96,9 @@ public record SignedLogin(String name, String signature, String signed) {
     return text.append(head.uri()).toString();
   }
 
-  /** The user of that name, if he signed it. */
+  /**
+   * Returns the named user, if the signature is that user's.
+   */
   public Optional<Principal> user(Authority authority) {
     return authority.principal(name).filter(this::isBy);
   }

@@ -3,13 +3,13 @@ package io.escrowmq.protocol.http.alibaba;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * A document in the making: elements, and text in some of them. An element without text has an end
- * of its own too, because the SDK for .NET skips what comes after the short form. One thread at a
- * time.
+ * Builds an XML document of elements and text. An empty element is written with an explicit end tag, because the .NET SDK skips whatever follows a self-closing tag. For one thread at a time.
  */
 final class XmlWriting {
 
-  /** The SDK for Java does not see an error that is in another one. */
+  /**
+   * The Java SDK does not recognize an error in any other namespace.
+   */
   private static final String NAMESPACE = "http://mq.aliyuncs.com/doc/v1";
 
   private static final int REPLACEMENT = 0xFFFD;
@@ -17,13 +17,17 @@ final class XmlWriting {
   private final StringBuilder out = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>");
   private final String root;
 
-  /** Begins with the outer element. */
+  /**
+   * Starts the document with its root element.
+   */
   XmlWriting(String root) {
     this.root = root;
     out.append('<').append(root).append(" xmlns=\"").append(NAMESPACE).append("\">");
   }
 
-  /** Whether XML can have the character (XML 1.0, section 2.2). */
+  /**
+   * Returns whether XML allows the character (XML 1.0, section 2.2).
+   */
   private static boolean canHave(int character) {
     return character == '\t'
         || character == '\n'
@@ -33,7 +37,9 @@ final class XmlWriting {
         || character >= Character.MIN_SUPPLEMENTARY_CODE_POINT;
   }
 
-  /** Whether a reader gets the text as it is. */
+  /**
+   * Returns whether XML can carry the text unchanged.
+   */
   static boolean canHave(String text) {
     return text.codePoints().allMatch(XmlWriting::canHave);
   }
@@ -46,7 +52,9 @@ final class XmlWriting {
     out.append("</").append(name).append('>');
   }
 
-  /** An element with a text; what XML cannot have in it is replaced. */
+  /**
+   * Writes an element with text; characters that XML forbids are replaced.
+   */
   void text(String name, String text) {
     begin(name);
     text.codePoints().forEach(this::escaped);
@@ -58,13 +66,15 @@ final class XmlWriting {
       case '&' -> out.append("&amp;");
       case '<' -> out.append("&lt;");
       case '>' -> out.append("&gt;");
-      // A reader would take it for a part of the line's end, and leave it out.
+      // A parser would treat a literal carriage return as part of a line ending, and drop it.
       case '\r' -> out.append("&#13;");
       default -> out.appendCodePoint(canHave(character) ? character : REPLACEMENT);
     }
   }
 
-  /** The whole document. */
+  /**
+   * Ends the document and returns its bytes.
+   */
   byte[] done() {
     end(root);
     return out.toString().getBytes(UTF_8);

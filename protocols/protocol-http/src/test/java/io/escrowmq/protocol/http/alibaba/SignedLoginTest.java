@@ -62,7 +62,7 @@ final class SignedLoginTest {
     undated.headers().remove("Date");
     assertThatThrownBy(() -> SignedLogin.of(undated, SIGNED_MS))
         .isInstanceOf(BrokerException.class)
-        .hasMessageContaining("no date");
+        .hasMessageContaining("not a valid date");
   }
 
   @Test

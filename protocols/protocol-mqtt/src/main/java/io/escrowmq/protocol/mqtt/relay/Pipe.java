@@ -13,14 +13,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One direction of a relayed connection. Both channels have the same event loop. */
+/**
+ * Forwards one direction of a relayed connection. Both channels share one event loop.
+ */
 final class Pipe extends ChannelInboundHandlerAdapter {
 
   private static final Logger LOG = LoggerFactory.getLogger(Pipe.class);
 
   private final Channel source;
 
-  /** What came before there was a target: nothing is read by then, unless the peer has closed. */
+  /**
+   * The bytes received before the target was connected. Reading is suspended until then, so bytes arrive only if the peer has closed.
+   */
   private final List<Object> early = new ArrayList<>(0);
 
   private @Nullable Channel target;
@@ -44,7 +48,9 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** There will be no target. */
+  /**
+   * Drops the buffered bytes and closes the source, because no target will be connected.
+   */
   void abandon() {
     early.forEach(ReferenceCountUtil::release);
     early.clear();
@@ -63,7 +69,9 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** The source is also where the other direction writes. */
+  /**
+   * The opposite direction writes to the source, and resumes reading when the source is writable again.
+   */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (target != null && source.isWritable()) {

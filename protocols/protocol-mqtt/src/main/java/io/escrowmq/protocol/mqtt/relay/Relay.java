@@ -33,7 +33,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes connections on to the broker of devices. Thread-safe. */
+/**
+ * Relays client connections to the device broker. Thread-safe.
+ */
 public final class Relay {
 
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -43,7 +45,9 @@ public final class Relay {
   private final Executor blocking;
   private final Duration patience;
 
-  /** Connections to the broker, with the address that they were made to. */
+  /**
+   * The connections to the broker, with their target addresses.
+   */
   private final Map<Channel, InetSocketAddress> passed = new ConcurrentHashMap<>();
 
   private final AtomicBoolean reachable = new AtomicBoolean(true);
@@ -51,10 +55,9 @@ public final class Relay {
   private volatile Optional<byte[]> key = Optional.empty();
 
   /**
-   * Has no connection yet.
-   *
+   * Creates a relay without connections.
    * @param blocking starts a virtual thread for each task
-   * @param patience for the broker's first word, which waits for the handshakes of other devices
+   * @param patience the timeout for the broker's challenge, which may be delayed by the handshakes of other devices
    */
   public Relay(String protocol, DeviceCluster cluster, Executor blocking, Duration patience) {
     this.patience = patience;
@@ -63,7 +66,9 @@ public final class Relay {
     this.blocking = blocking;
   }
 
-  /** Takes a new connection. It is closed if nobody serves the broker now: devices try again. */
+  /**
+   * Relays a new connection. If no server currently serves the broker, the connection is closed, and the device retries.
+   */
   public void pass(Channel client) {
     client.config().setAutoRead(false);
     Pipe up = new Pipe(client);
@@ -100,7 +105,7 @@ public final class Relay {
         .orElseThrow(() ->
             new BrokerException(
                 ErrorCode.NOT_SERVING,
-                "the first broker does not listen for them",
+                "the first broker is not listening for devices",
                 "Wait until a server has shard 0, and set escrowmq.mqtt.port on all servers."));
   }
 
@@ -118,7 +123,8 @@ public final class Relay {
     passed.put(broker, target);
     var _ = connecting.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     handshake.giveUpAfter(patience, broker);
-    // No limit counts the connection of a client that has left, and it may try again and again.
+    // Once the client has left, no limit counts its connection to the broker, and the client may
+    // reconnect repeatedly.
     var _ =
         client
             .closeFuture()
@@ -129,12 +135,14 @@ public final class Relay {
             .addListener(_ -> {
               passed.remove(broker);
               if (!handshake.done) {
-                unreachable(up, "its server at " + target + " does not answer");
+                unreachable(up, "its server at " + target + " does not respond");
               }
             });
   }
 
-  /** How many connections were closed because the broker was not reached. */
+  /**
+   * Returns the number of connections that were closed because the broker was unreachable.
+   */
   public long turnedAway() {
     return turnedAway.sum();
   }
@@ -142,12 +150,14 @@ public final class Relay {
   private void unreachable(Pipe up, String why) {
     turnedAway.increment();
     if (reachable.getAndSet(false)) {
-      LOG.warn("Connections of devices are closed until their broker is reached: {}", why);
+      LOG.warn("Closing device connections until the device broker is reachable: {}", why);
     }
     up.abandon();
   }
 
-  /** Answers the broker's challenge, and then makes way for the client's bytes. */
+  /**
+   * Responds to the broker's challenge, and then replaces itself with the pipes for the client's bytes.
+   */
   private final class Handshake extends ByteToMessageDecoder {
 
     private final Channel client;
@@ -187,7 +197,7 @@ public final class Relay {
               Unpooled.wrappedBuffer(RelayProof.of(key.orElseThrow(), challenge, from)));
       done = true;
       if (!reachable.getAndSet(true)) {
-        LOG.info("The broker of devices is reached again");
+        LOG.info("The device broker is reachable again");
       }
       Pipe down = new Pipe(context.channel());
       context.pipeline().addLast(down).remove(this);
@@ -197,12 +207,14 @@ public final class Relay {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-      LOG.debug("The broker of devices does not take a connection: {}", failure.toString());
+      LOG.debug("The device broker did not accept a connection: {}", failure.toString());
       var _ = context.close();
     }
   }
 
-  /** Closes connections to a server that has lost the broker, and may never say so. Blocks. */
+  /**
+   * Closes the connections to a server that no longer owns the broker, since that server may never close them. Blocks.
+   */
   public void follow() {
     if (passed.isEmpty()) {
       return;
@@ -218,7 +230,7 @@ public final class Relay {
                 }
               }));
     } catch (BrokerException e) {
-      LOG.debug("Where the broker of devices is, is asked again later: {}", e.describe());
+      LOG.debug("Could not look up the address of the device broker; retrying later: {}", e.describe());
     }
   }
 }

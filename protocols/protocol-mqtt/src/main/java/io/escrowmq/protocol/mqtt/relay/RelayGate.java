@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** At the broker of devices: lets a connection in if a server of the cluster vouches for it. */
+/**
+ * Runs on the device broker and admits a connection only if a server of the cluster proves that it is relaying the connection.
+ */
 public final class RelayGate extends ByteToMessageDecoder {
 
   private final byte[] key;
@@ -21,9 +23,8 @@ public final class RelayGate extends ByteToMessageDecoder {
   private final Consumer<InetSocketAddress> proven;
 
   /**
-   * For one connection.
-   *
-   * @param proven hears the client's address
+   * Creates the handler for one connection.
+   * @param proven receives the client's address
    */
   public RelayGate(
       byte[] key, DeviceRandomness random, PeerFaults faults, Consumer<InetSocketAddress> proven) {

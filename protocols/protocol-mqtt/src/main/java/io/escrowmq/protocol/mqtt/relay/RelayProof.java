@@ -13,13 +13,13 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * How a server says whose connection it passes on ({@code docs/formats/devices.md}): the broker of
- * devices sends a number that it never sent before, and gets the client's address with a code of
- * both, under a key that only servers of this cluster have. Stateless.
+ * The challenge-response proof with which a server identifies the client whose connection it relays ({@code docs/formats/devices.md}). The device broker sends a nonce, and receives the client's address with an HMAC of both, under a key that only the servers of this cluster have. Stateless.
  */
 public final class RelayProof {
 
-  /** What the key is for. */
+  /**
+   * The purpose under which the cluster key is requested.
+   */
   public static final String PURPOSE = "mqtt-relay";
 
   static final int CHALLENGE_BYTES = 16;
@@ -45,12 +45,16 @@ public final class RelayProof {
     return new ByteWriter().raw(claim).raw(code(key, challenge, claim)).toArray();
   }
 
-  /** Whether a proof can begin so. */
+  /**
+   * Returns whether a proof can begin with this byte.
+   */
   static boolean begins(int firstByte) {
     return firstByte == FORMAT;
   }
 
-  /** The client; empty if no server of the cluster made this proof for this challenge. */
+  /**
+   * Returns the client's address, or empty if no server of the cluster created this proof for this challenge.
+   */
   static Optional<InetSocketAddress> check(byte[] key, byte[] challenge, byte[] proof) {
     byte[] code = code(key, challenge, Arrays.copyOf(proof, CLAIM_BYTES));
     if (!MessageDigest.isEqual(code, Arrays.copyOfRange(proof, CLAIM_BYTES, BYTES))) {

@@ -1,6 +1,5 @@
 /**
- * In a cluster one broker has all sessions. Every server passes its devices' bytes on to that one
- * as they are, TLS included, after a proof of where they come from. Start at {@code Relay}.
+ * In a cluster, one broker owns all sessions. Every server relays the bytes of its devices to that broker unchanged, including TLS, after a proof of their origin. Start at {@link Relay}.
  */
 @NullMarked
 package io.escrowmq.protocol.mqtt.relay;

@@ -7,7 +7,9 @@ import io.escrowmq.device.topics.messages.Publication;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Reads a CONNECT. Stateless. */
+/**
+ * Decodes a CONNECT packet. Stateless.
+ */
 final class ConnectReader {
 
   private static final int RESERVED = 0x01;
@@ -22,7 +24,9 @@ final class ConnectReader {
 
   private ConnectReader() {}
 
-  /** What it begins with. */
+  /**
+   * Reads the protocol name and level, with which the packet begins.
+   */
   static Version version(Fields in) {
     String name = in.text();
     int level = in.oneByte();
@@ -37,7 +41,9 @@ final class ConnectReader {
     return level == 5 ? Version.V5 : Version.V3_1_1;
   }
 
-  /** The rest. */
+  /**
+   * Reads the fields after the protocol level.
+   */
   static Packet.Connect read(Version version, Fields in) {
     int flags = in.oneByte();
     check(version, flags);
@@ -77,10 +83,10 @@ final class ConnectReader {
     if (properties.has(Property.AUTHENTICATION_METHOD)) {
       throw new Violation(
           Reason.BAD_AUTHENTICATION_METHOD,
-          "this server has no methods of authentication; send a user name and a password");
+          "this server does not support enhanced authentication; send a user name and a" + " password");
     }
     if (properties.has(Property.AUTHENTICATION_DATA)) {
-      throw Violation.protocol("a CONNECT has data for authentication, and no method");
+      throw Violation.protocol("a CONNECT has authentication data but no authentication method");
     }
     return new Packet.Terms(
         properties.number(Property.SESSION_EXPIRY, version == Version.V5 || clean ? 0 : FOR_EVER),

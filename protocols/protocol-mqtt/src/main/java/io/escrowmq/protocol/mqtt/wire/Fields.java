@@ -8,7 +8,9 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
-/** The bytes of one packet, field by field. Throws a {@link Violation} for what is none. */
+/**
+ * Reads the fields of one packet. Throws a {@link Violation} for malformed input.
+ */
 final class Fields {
 
   private static final int LONGEST_VARIABLE = 4;
@@ -50,7 +52,9 @@ final class Fields {
     return value;
   }
 
-  /** A number of seven bits a byte; negative if its last byte has not come yet. */
+  /**
+   * Reads a variable byte integer (seven bits per byte); returns a negative value if its last byte has not arrived yet.
+   */
   static int variable(ByteBuf in) {
     int value = 0;
     for (int i = 0; i < LONGEST_VARIABLE; i++) {
@@ -92,7 +96,9 @@ final class Fields {
     return bytes;
   }
 
-  /** Also control characters are refused: subscribers may close their connections for them. */
+  /**
+   * Reads a UTF-8 string. Control characters are rejected too, because subscribers may close their connections on receiving them.
+   */
   String text() {
     byte[] bytes = binary();
     if (isPlain(bytes)) {
@@ -101,11 +107,11 @@ final class Fields {
     try {
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       if (!text.codePoints().allMatch(DevicePaths::isPrintable)) {
-        throw Violation.malformed("a text has a control character");
+        throw Violation.malformed("a string contains a control character");
       }
       return text;
     } catch (CharacterCodingException _) {
-      throw Violation.malformed("a text is no UTF-8");
+      throw Violation.malformed("a string is not valid UTF-8");
     }
   }
 

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What comes from a client, in its order. */
+/**
+ * A packet or stream event from a client, delivered in order of arrival.
+ */
 public sealed interface Packet {
 
   /**
    * CONNECT.
-   *
    * @param keepAliveSeconds 0 for no limit
-   * @param terms for 3.1.1 those that its flags amount to
+   * @param terms for 3.1.1, the values that the flags imply
    */
   record Connect(
       Version version,
@@ -27,7 +28,9 @@ public sealed interface Packet {
       String password)
       implements Packet {
 
-    /** Without the password. */
+    /**
+     * Omits the password.
+     */
     @Override
     public String toString() {
       return "CONNECT of " + clientId + " with " + version;
@@ -35,19 +38,17 @@ public sealed interface Packet {
   }
 
   /**
-   * What a client asks of its connection.
-   *
-   * @param expirySeconds for how long its session outlives the connection
-   * @param window most messages that it has not acknowledged
-   * @param mostPacketBytes largest packet that it takes
-   * @param wantsReasons whether acknowledgements may have texts
+   * The connection parameters that a client requests.
+   * @param expirySeconds how long the session outlives the connection
+   * @param window the maximum number of unacknowledged messages in flight to the client
+   * @param mostPacketBytes the maximum packet size that the client accepts
+   * @param wantsReasons whether acknowledgements may carry reason strings
    */
   record Terms(long expirySeconds, int window, long mostPacketBytes, boolean wantsReasons) {}
 
   /**
    * PUBLISH.
-   *
-   * @param message its path is empty if the alias stands for it
+   * @param message has an empty path if the alias replaces the path
    * @param alias 0 for none
    */
   record Publish(Publication message, int packetId, int alias) implements Packet {}
@@ -75,19 +76,19 @@ public sealed interface Packet {
 
   /**
    * DISCONNECT.
-   *
-   * @param keepsWill whether its will is sent
-   * @param expirySeconds another one for its session
+   * @param keepsWill whether the will is to be published
+   * @param expirySeconds a new session expiry, if present
    */
   record Disconnect(boolean keepsWill, OptionalLong expirySeconds) implements Packet {}
 
   /**
-   * Bytes that are no packet; nothing comes after them.
-   *
-   * @param version as far as the client has said it
+   * Input that is not a valid packet; no packet follows.
+   * @param version the client's version, as far as it is known
    */
   record Broken(Version version, Violation violation) implements Packet {}
 
-  /** The end of the bytes. */
+  /**
+   * The end of the input.
+   */
   record Closed() implements Packet {}
 }

@@ -6,10 +6,14 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes packets of one client's bytes. A length is checked before its bytes are waited for. */
+/**
+ * Decodes one client's bytes into packets. A packet's length is checked before its bytes are buffered.
+ */
 public final class PacketDecoder extends ByteToMessageDecoder {
 
-  /** Largest CONNECT: nobody has logged in before it. */
+  /**
+   * The maximum size of a CONNECT, which arrives before authentication.
+   */
   public static final int MOST_CONNECT_BYTES = 64 * 1024;
 
   private static final int CONNECT = 0x10;
@@ -20,17 +24,23 @@ public final class PacketDecoder extends ByteToMessageDecoder {
   private boolean broken;
   private long packets;
 
-  /** For packets of up to so many bytes. */
+  /**
+   * Creates a decoder with the given maximum packet size.
+   */
   public PacketDecoder(int mostBytes) {
     this.mostBytes = mostBytes;
   }
 
-  /** How many packets there were. */
+  /**
+   * Returns the number of packets decoded so far.
+   */
   public long packets() {
     return packets;
   }
 
-  /** What it has of the next packet. */
+  /**
+   * Returns the number of buffered bytes of the next packet.
+   */
   public int unfinishedBytes() {
     return actualReadableBytes();
   }
@@ -54,7 +64,7 @@ public final class PacketDecoder extends ByteToMessageDecoder {
     int start = in.readerIndex();
     int first = in.readUnsignedByte();
     if (!connected && first != CONNECT) {
-      throw Violation.protocol("the first packet is no CONNECT");
+      throw Violation.protocol("the first packet is not a CONNECT");
     }
     int length = Fields.variable(in);
     int most = connected ? mostBytes : MOST_CONNECT_BYTES;

@@ -8,10 +8,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** The properties of one packet. Those of 3.1.1 have none. */
+/**
+ * The properties of one packet. MQTT 3.1.1 packets have none.
+ */
 final class PacketProperties {
 
-  /** More than a message can keep. */
+  /**
+   * The maximum size of the properties, which is more than a message can store.
+   */
   private static final int MOST_BYTES = 128 * 1024;
 
   private final Map<Property, Object> single = new EnumMap<>(Property.class);
@@ -20,9 +24,8 @@ final class PacketProperties {
   private PacketProperties() {}
 
   /**
-   * Reads them.
-   *
-   * @param allowed in this packet, beside those of users
+   * Reads the properties.
+   * @param allowed the properties that this packet may have, in addition to user properties
    */
   static PacketProperties read(Version version, Fields packet, Property... allowed) {
     PacketProperties properties = new PacketProperties();
@@ -65,7 +68,7 @@ final class PacketProperties {
       case VARIABLE -> (long) in.variable();
       case TEXT -> in.text();
       case BINARY -> Bytes.wrap(in.binary());
-      case PAIR -> throw new IllegalArgumentException("users' properties may repeat");
+      case PAIR -> throw new IllegalArgumentException("user properties may repeat");
     };
   }
 
@@ -84,7 +87,9 @@ final class PacketProperties {
     return number(property, absent);
   }
 
-  /** Those of a message or a will. */
+  /**
+   * Returns the properties of a message or a will.
+   */
   Extras extras() {
     String response = (String) single.get(Property.RESPONSE_TOPIC);
     if (response != null && (response.isEmpty() || PacketReader.hasWildcard(response))) {

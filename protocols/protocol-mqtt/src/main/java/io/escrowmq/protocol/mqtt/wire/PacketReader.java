@@ -11,7 +11,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Reads what a client sends after its CONNECT. Stateless. */
+/**
+ * Decodes the packets that a client sends after CONNECT. Stateless.
+ */
 record PacketReader(Version version) {
 
   private static final int MOST_FILTERS = 1_000;
@@ -19,7 +21,9 @@ record PacketReader(Version version) {
   private static final int NO_LOCAL = 0x04;
   private static final int AS_PUBLISHED = 0x08;
 
-  /** The codes that a client may send in PUBACK and PUBREC, PUBREL and PUBCOMP, and DISCONNECT. */
+  /**
+   * The reason codes that a client may send in PUBACK and PUBREC, in PUBREL and PUBCOMP, and in DISCONNECT, respectively.
+   */
   private static final Set<Integer> OF_A_MESSAGE =
       Set.of(0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99);
 
@@ -28,9 +32,8 @@ record PacketReader(Version version) {
       Set.of(0x00, 0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0x95, 0x96, 0x97, 0x98, 0x99);
 
   /**
-   * Reads one.
-   *
-   * @param first its first byte: type and flags
+   * Decodes one packet.
+   * @param first the first byte, with type and flags
    */
   Packet read(int first, Fields in) {
     Packet packet =
@@ -136,7 +139,7 @@ record PacketReader(Version version) {
     Filter filter =
         new Filter(text, options & 3, (options & NO_LOCAL) != 0, (options & AS_PUBLISHED) != 0, id);
     if (filter.qos() == 3 || (filter.isShared() && filter.noLocal())) {
-      throw Violation.protocol("a subscription has QoS 3, or is shared and wants none of its own");
+      throw Violation.protocol("a subscription has QoS 3, or is shared and sets No Local");
     }
     return new Wish(
         filter,
@@ -164,7 +167,7 @@ record PacketReader(Version version) {
       all.add(next.get());
     }
     if (all.isEmpty()) {
-      throw Violation.protocol("a packet about filters has none");
+      throw Violation.protocol("a SUBSCRIBE or UNSUBSCRIBE has no filter");
     }
     return all;
   }

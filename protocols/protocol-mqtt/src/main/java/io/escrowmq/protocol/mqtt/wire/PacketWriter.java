@@ -12,28 +12,28 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Makes the packets for one client. Stateless.
- *
- * @param mostBytes largest packet that it takes; texts that would make one larger are left out
- * @param wantsReasons whether acknowledgements may have texts
+ * Encodes the packets for one client. Stateless.
+ * @param mostBytes the client's maximum packet size; reason strings that would exceed it are omitted
+ * @param wantsReasons whether acknowledgements may carry reason strings
  */
 public record PacketWriter(Version version, long mostBytes, boolean wantsReasons) {
 
   private static final int LONGEST_REASON = 1_000;
   private static final byte[] NOTHING = {};
 
-  /** For a client that has not said what it takes. */
+  /**
+   * Returns a writer for a client that has not declared its limits.
+   */
   public static PacketWriter of(Version version) {
     return new PacketWriter(version, Long.MAX_VALUE, true);
   }
 
   /**
-   * What a client is told when it is connected.
-   *
-   * @param assignedId empty if it has its own
-   * @param expirySeconds present if its session stays for less time than it asked for
-   * @param window most of its messages that are not acknowledged
-   * @param aliases highest topic alias that it may use
+   * The contents of a successful CONNACK.
+   * @param assignedId empty if the client supplied its own id
+   * @param expirySeconds present if the session expiry is shorter than requested
+   * @param window the maximum number of unacknowledged messages from the client
+   * @param aliases the highest topic alias that the client may use
    */
   public record Welcome(
       boolean resumed,
@@ -56,13 +56,17 @@ public record PacketWriter(Version version, long mostBytes, boolean wantsReasons
     return packet(0x20, with(new ByteWriter().int8(welcome.resumed() ? 1 : 0).int8(0), properties));
   }
 
-  /** CONNACK for a client that is not connected; no bytes where 3.1.1 has no code for that. */
+  /**
+   * Encodes a CONNACK that rejects the client; empty if MQTT 3.1.1 has no return code for the reason.
+   */
   public byte[] refused(Reason reason, String text) {
     int code = version == Version.V5 ? reason.code() : reason.returnCode();
     return code < 0 ? NOTHING : explained(0x20, new byte[] {0, (byte) code}, text, NOTHING);
   }
 
-  /** DISCONNECT; no bytes for 3.1.1, whose servers just close. */
+  /**
+   * Encodes a DISCONNECT; empty for MQTT 3.1.1, where the server just closes the connection.
+   */
   public byte[] disconnect(Reason reason, String text) {
     return version == Version.V5
         ? explained(0xE0, new byte[] {(byte) reason.code()}, text, NOTHING)
@@ -74,7 +78,9 @@ public record PacketWriter(Version version, long mostBytes, boolean wantsReasons
     return brief(qos == 1 ? 0x40 : 0x50, packetId);
   }
 
-  /** PUBACK or PUBREC of 5.0 for a message that is not stored. */
+  /**
+   * Encodes an MQTT 5.0 PUBACK or PUBREC for a message that was not stored.
+   */
   public byte[] notStored(int qos, int packetId, Reason reason, String text) {
     byte[] head = new ByteWriter().int16(packetId).int8(reason.code()).toArray();
     return explained(qos == 1 ? 0x40 : 0x50, head, wantsReasons ? text : "", NOTHING);
@@ -101,9 +107,8 @@ public record PacketWriter(Version version, long mostBytes, boolean wantsReasons
 
   /**
    * SUBACK.
-   *
-   * @param codes for each filter its QoS, or the code of a {@link Reason}
-   * @param text why some were refused
+   * @param codes for each filter the granted QoS, or the code of a {@link Reason}
+   * @param text the reason why filters were rejected
    */
   public byte[] subscribed(int packetId, List<Integer> codes, String text) {
     ByteWriter tail = new ByteWriter();
@@ -123,7 +128,9 @@ public record PacketWriter(Version version, long mostBytes, boolean wantsReasons
     return explained(0xB0, new ByteWriter().int16(packetId).toArray(), "", tail.toArray());
   }
 
-  /** All of a PUBLISH but its payload, which follows. */
+  /**
+   * Encodes a PUBLISH up to its payload, which the caller appends.
+   */
   public byte[] head(Outgoing message) {
     Publication publication = message.publication();
     ByteWriter fields = new ByteWriter().text16(publication.path());
@@ -140,7 +147,9 @@ public record PacketWriter(Version version, long mostBytes, boolean wantsReasons
         .toArray();
   }
 
-  /** Whether the client takes a PUBLISH so large, and MQTT has a name so long. */
+  /**
+   * Returns whether the PUBLISH is within the client's maximum packet size and MQTT's limit for topic names.
+   */
   public boolean fits(Outgoing message) {
     String path = message.publication().path();
     boolean named =

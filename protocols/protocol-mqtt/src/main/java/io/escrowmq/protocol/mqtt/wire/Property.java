@@ -1,6 +1,8 @@
 package io.escrowmq.protocol.mqtt.wire;
 
-/** The properties of 5.0, but for those that neither clients nor this server send. */
+/**
+ * The MQTT 5.0 properties, except those that neither clients nor this server send.
+ */
 enum Property {
   PAYLOAD_FORMAT(0x01, Kind.FLAG),
   MESSAGE_EXPIRY(0x02, Kind.FOUR_BYTES),

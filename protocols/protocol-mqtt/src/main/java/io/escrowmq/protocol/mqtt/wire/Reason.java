@@ -1,6 +1,8 @@
 package io.escrowmq.protocol.mqtt.wire;
 
-/** The reason codes of 5.0 that this server sends. */
+/**
+ * The MQTT 5.0 reason codes that this server sends.
+ */
 public enum Reason {
   SUCCESS(0x00),
   NO_SUBSCRIPTION_EXISTED(0x11),
@@ -26,7 +28,9 @@ public enum Reason {
   ADMINISTRATIVE_ACTION(0x98),
   CONNECTION_RATE_EXCEEDED(0x9F);
 
-  /** Codes from here on say that something failed. */
+  /**
+   * Codes from this value upwards indicate a failure.
+   */
   static final int FIRST_FAILURE = 0x80;
 
   private final int code;
@@ -35,12 +39,16 @@ public enum Reason {
     this.code = code;
   }
 
-  /** As it is sent. */
+  /**
+   * Returns the value on the wire.
+   */
   public int code() {
     return code;
   }
 
-  /** As the return code of a CONNACK of 3.1.1; negative where that closes without one. */
+  /**
+   * Returns the MQTT 3.1.1 CONNACK return code; negative if the connection is closed without a CONNACK.
+   */
   int returnCode() {
     return switch (this) {
       case SUCCESS -> 0;

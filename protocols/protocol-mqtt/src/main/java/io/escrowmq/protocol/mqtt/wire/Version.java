@@ -1,6 +1,8 @@
 package io.escrowmq.protocol.mqtt.wire;
 
-/** What a client speaks. */
+/**
+ * The MQTT version that a client uses.
+ */
 public enum Version {
   V3_1_1,
   V5

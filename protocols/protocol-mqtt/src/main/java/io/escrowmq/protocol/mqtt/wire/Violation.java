@@ -1,13 +1,17 @@
 package io.escrowmq.protocol.mqtt.wire;
 
-/** Why a connection ends. */
+/**
+ * An error that closes the connection.
+ */
 public final class Violation extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
   private final Reason reason;
 
-  /** With a text for the client and the log. */
+  /**
+   * Creates the error with a message for the client and the log.
+   */
   public Violation(Reason reason, String text) {
     super(text, null, false, false);
     this.reason = reason;
@@ -17,17 +21,23 @@ public final class Violation extends RuntimeException {
     return new Violation(Reason.MALFORMED, text);
   }
 
-  /** Of a packet that is well formed, and not allowed. */
+  /**
+   * Returns a protocol error, for a packet that is well formed but not allowed.
+   */
   public static Violation protocol(String text) {
     return new Violation(Reason.PROTOCOL_ERROR, text);
   }
 
-  /** For programs. */
+  /**
+   * Returns the reason code.
+   */
   public Reason reason() {
     return reason;
   }
 
-  /** For people. */
+  /**
+   * Returns the human-readable message.
+   */
   public String text() {
     return String.valueOf(getMessage());
   }

@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The body of request 320 (Apache RocketMQ remoting protocol): per message {@code int32} size,
- * {@code int32} magic, {@code int32} CRC (both ignored), {@code int32} flag, {@code int32} body
- * length and body, {@code int16} properties length and properties; no topic, no queue.
+ * Decodes the body of request 320 (Apache RocketMQ remoting protocol). Each message consists of {@code int32} size, {@code int32} magic, {@code int32} CRC (both ignored), {@code int32} flag, {@code int32} body length and body, {@code int16} properties length and properties. There is no topic or queue.
  */
 public final class BatchBody {
-  /** Most messages in one batch. */
+  /**
+   * The maximum number of messages in one batch.
+   */
   public static final int MAX_MESSAGES = 65_536;
 
   private static final int FIXED_BYTES = 4 + 4 + 4 + 4 + 4 + 2;
@@ -23,24 +23,22 @@ public final class BatchBody {
 
   /**
    * One message of a batch.
-   *
    * @param flag the application's flag
-   * @param body a view of the batch
+   * @param body a view of the batch buffer
    * @param properties the properties in text form
    */
   public record Entry(int flag, ByteBuffer body, String properties) {}
 
   /**
-   * Splits a batch.
-   *
-   * @throws ProtocolException if the lengths do not add up
+   * Splits a batch into its messages.
+   * @throws ProtocolException if the lengths are inconsistent
    */
   public static List<Entry> decode(ByteBuffer batch) {
     ByteBuffer in = batch.slice();
     List<Entry> entries = new ArrayList<>();
     while (in.hasRemaining()) {
       if (entries.size() == MAX_MESSAGES) {
-        throw bad(entries, "the batch holds more than " + MAX_MESSAGES + " messages; send less");
+        throw bad(entries, "the batch holds more than " + MAX_MESSAGES + " messages; send smaller batches");
       }
       entries.add(next(in, entries));
     }

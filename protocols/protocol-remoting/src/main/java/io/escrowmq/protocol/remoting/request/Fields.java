@@ -8,11 +8,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed access to the header fields of one request; a problem is reported with the field's name. An
- * empty field is an absent one.
+ * Provides typed access to the header fields of one request. Errors name the offending field. An empty field is treated as absent.
  */
 public final class Fields {
-  /** First release whose JSON reader needs quoted numeric keys: 4.9.4, as an ordinal. */
+  /**
+   * The version ordinal of 4.9.4, the first release whose JSON parser needs quoted numeric keys.
+   */
   private static final int QUOTED_KEYS_SINCE = 401;
 
   private final RemotingCommand command;
@@ -23,27 +24,37 @@ public final class Fields {
     this.body = body;
   }
 
-  /** The object that some tools send besides; else an empty one. */
+  /**
+   * Returns the JSON body for requests that have one, otherwise an empty object.
+   */
   public JsonObject body() {
     return body;
   }
 
-  /** What is asked. */
+  /**
+   * Returns the request code.
+   */
   public int code() {
     return command.code();
   }
 
-  /** Whether the client waits for no answer. */
+  /**
+   * Whether the client expects no response.
+   */
   public boolean oneWay() {
     return command.oneWay();
   }
 
-  /** Whether the answer must be standard JSON: the client is 4.9.4 or newer, or asked for it. */
+  /**
+   * Whether the response must be standard JSON, because the client is 4.9.4 or newer or has requested it.
+   */
   public boolean wantsQuotedKeys() {
     return command.version() >= QUOTED_KEYS_SINCE || flag("acceptStandardJsonOnly", false);
   }
 
-  /** All of them, as they came. */
+  /**
+   * Returns all header fields as received.
+   */
   public Map<String, String> all() {
     return command.extFields();
   }
@@ -99,7 +110,7 @@ public final class Fields {
     try {
       return Long.parseLong(value);
     } catch (NumberFormatException e) {
-      throw bad(name, "is not a whole number", e);
+      throw bad(name, "is not an integer", e);
     }
   }
 

@@ -9,8 +9,7 @@ import io.escrowmq.spi.protocol.Subscription;
 import java.util.stream.Collectors;
 
 /**
- * The body of request 34: what one client process does (Apache RocketMQ remoting protocol, {@code
- * HeartbeatData}).
+ * Parses the body of request 34, which lists the groups and subscriptions of one client process (Apache RocketMQ remoting protocol, {@code HeartbeatData}).
  */
 final class HeartbeatBody {
 

@@ -7,15 +7,21 @@ import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import java.nio.ByteBuffer;
 
-/** Bodies that are JSON, up to the length that is allowed. */
+/**
+ * Parses JSON bodies and enforces their size limit.
+ */
 record JsonBodies(FrameLimits limits) {
 
-  /** The object that the body of a request is; the body stays as it was. */
+  /**
+   * Parses the body of a request as a JSON object. The buffer is not modified.
+   */
   JsonObject object(ByteBuffer body, int code) {
     return object(body, "the body of request " + code);
   }
 
-  /** The object that the body is. */
+  /**
+   * Parses a body as a JSON object; {@code what} names the body in error messages.
+   */
   JsonObject object(ByteBuffer body, String what) {
     if (body.remaining() > limits.maxJsonBodyBytes()) {
       throw new ProtocolException(

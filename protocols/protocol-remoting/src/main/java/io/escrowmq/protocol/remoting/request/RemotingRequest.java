@@ -9,26 +9,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything an official producer or consumer asks a server (the "client core" of the Apache
- * RocketMQ 4.x and 5.x remoting protocol). Byte buffers in a request are views of the frame it came
- * in and are valid only while the frame is.
+ * The requests that an official producer or consumer sends to a server (the "client core" of the Apache RocketMQ 4.x and 5.x remoting protocol). Byte buffers in a request are views of its frame and are valid only until the frame is released.
  */
 public sealed interface RemotingRequest {
 
   /**
-   * Request 105: where a topic's queues are.
-   *
-   * @param topic topic name
-   * @param quotedKeys whether the answer must be standard JSON: the client is 4.9.4 or newer, or
-   *     asked for it
+   * Request 105: looks up the route of a topic.
+   * @param topic the topic name
+   * @param quotedKeys whether the response must be standard JSON, because the client is 4.9.4 or newer or has requested it
    */
   record Route(String topic, boolean quotedKeys) implements RemotingRequest {}
 
   /**
-   * Request 34: the client is alive and this is what it does.
-   *
-   * @param withoutSubscriptions whether this is the short form: those that were sent earlier still
-   *     hold
+   * Request 34: a heartbeat with the client's groups and subscriptions.
+   * @param withoutSubscriptions whether this is the short form, in which the previously sent subscriptions remain valid
    */
   record HeartBeat(Heartbeat heartbeat, boolean withoutSubscriptions) implements RemotingRequest {}
 
@@ -36,18 +30,17 @@ public sealed interface RemotingRequest {
   record Unregister(String clientId, @Nullable String producerGroup, @Nullable String consumerGroup)
       implements RemotingRequest {}
 
-  /** Request 46: would the server accept this subscription? */
+  /**
+   * Request 46: checks whether the server would accept a subscription.
+   */
   record CheckSubscription(String clientId, String group, Subscription subscription)
       implements RemotingRequest {}
 
   /**
-   * Requests 10, 310, 320, 324, 325: a message, several messages in the inner batch encoding, or
-   * the answer to a request-reply message.
-   *
-   * @param queue wanted queue, negative to let the server choose
-   * @param bornTimeMs producer's clock, milliseconds since the epoch
-   * @param maxReconsumeTimes the consumer's own limit when it sends to a retry topic, -1 if not
-   *     given
+   * Requests 10, 310, 320, 324 and 325: a single message, several messages in the inner batch encoding, or the reply to a request-reply message.
+   * @param queue the target queue, or negative to let the server choose
+   * @param bornTimeMs the producer's clock, in milliseconds since the epoch
+   * @param maxReconsumeTimes the consumer's own limit when it sends to a retry topic, or -1 if not given
    */
   record Send(
       Kind kind,
@@ -66,41 +59,58 @@ public sealed interface RemotingRequest {
       ByteBuffer body)
       implements RemotingRequest {
 
-    /** What the header field {@code repeated} says. */
+    /**
+     * Whether a send is a retry, according to the header field {@code repeated}.
+     */
     public enum Try {
-      /** There is no such field, as with official clients. */
+      /**
+       * The field is absent, as with official clients.
+       */
       UNTOLD,
-      /** The sender will say so if it tries again. */
+      /**
+       * The first attempt of a producer that marks its retries.
+       */
       FIRST,
-      /** An earlier try may have arrived. */
+      /**
+       * A retry; an earlier attempt may have arrived.
+       */
       LATER
     }
 
-    /** What the body is. */
+    /**
+     * The content of the body.
+     */
     public enum Kind {
       /** One message. */
       SINGLE,
       /** Several messages, see {@link BatchBody}. */
       BATCH,
-      /** The answer of a request-reply exchange. */
+      /**
+       * The reply of a request-reply exchange.
+       */
       REPLY
     }
   }
 
-  /** Request 38: who is in this consumer group. */
+  /**
+   * Request 38: lists the members of a consumer group.
+   */
   record ConsumerList(String group) implements RemotingRequest {}
 
-  /** Request 41: this client wants these queues for itself. */
+  /**
+   * Request 41: locks queues for this client.
+   */
   record LockQueues(QueueLocks locks) implements RemotingRequest {}
 
-  /** Request 42: this client gives these queues back. */
+  /**
+   * Request 42: releases this client's queue locks.
+   */
   record UnlockQueues(QueueLocks locks) implements RemotingRequest {}
 
   /**
-   * Request 17: create or change a topic.
-   *
-   * @param permission bits 2 write, 4 read
-   * @param attributes changes as {@code +name} to value or {@code -name} to an empty text
+   * Request 17: creates or updates a topic.
+   * @param permission a bit mask: 2 for write, 4 for read
+   * @param attributes the changes: {@code +name} maps to the new value, {@code -name} to an empty string
    */
   record CreateTopic(
       String topic,
@@ -111,33 +121,53 @@ public sealed interface RemotingRequest {
       Map<String, String> attributes)
       implements RemotingRequest {}
 
-  /** A request that is read by who answers it. */
+  /**
+   * A request whose fields are parsed by its handler.
+   */
   sealed interface Unread extends RemotingRequest {}
 
-  /** Requests 11 and 361: messages of one queue, waiting for one if asked to. */
+  /**
+   * Requests 11 and 361: pulls messages from one queue, optionally with long polling.
+   */
   record Pull(Fields fields) implements Unread {}
 
-  /** Requests 36, 37 and 370: something about a message that was sent. */
+  /**
+   * Requests 36, 37 and 370: send-back, transaction decision or recall of a previously sent message.
+   */
   record Later(Fields fields) implements Unread {}
 
-  /** Where a group or a queue is, or a message by its place or key. */
+  /**
+   * A request for a consumer offset or a queue offset, or a message lookup by position or key.
+   */
   record LookUp(Fields fields) implements Unread {}
 
-  /** Whatever a consumer that pops asks. */
+  /**
+   * Any request of a POP consumer.
+   */
   record Popping(Fields fields) implements Unread {}
 
-  /** Whatever is asked about transactions of several messages. */
+  /**
+   * Any request about a multi-message transaction.
+   */
   record Joint(Fields fields, ByteBuffer body) implements Unread {}
 
-  /** Whatever an instance of a stream application asks. */
+  /**
+   * Any request of a stream application instance.
+   */
   record Streaming(int code, ByteBuffer body) implements Unread {}
 
-  /** Whatever no client asks, but maybe a tool. */
+  /**
+   * Any other request, which may be an admin request.
+   */
   record Administer(Fields fields) implements Unread {}
 
-  /** A queue as clients name it. */
+  /**
+   * A queue as clients identify it.
+   */
   record QueueRef(String topic, String brokerName, int queue) {
-    /** In bodies, where it may be the name of a member, too. */
+    /**
+     * Returns the form used in bodies, where a queue may also be the key of an object member.
+     */
     public Map<Object, Object> json() {
       return JsonWriter.object("brokerName", brokerName, "queueId", queue, "topic", topic);
     }

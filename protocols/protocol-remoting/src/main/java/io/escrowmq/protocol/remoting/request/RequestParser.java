@@ -15,19 +15,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Turns a header and a body into a typed request. Stateless and thread-safe. */
+/**
+ * Parses a header and a body into a typed request. Stateless and thread-safe.
+ */
 public final class RequestParser {
 
   private final JsonBodies bodies;
 
-  /** A parser that refuses JSON bodies beyond the limit. */
+  /**
+   * Creates a parser that rejects JSON bodies above the size limit.
+   */
   public RequestParser(FrameLimits limits) {
     this.bodies = new JsonBodies(limits);
   }
 
   /**
-   * The typed request; or what kind it is, if it is read later by who answers it.
-   *
+   * Returns the typed request. Requests that their handler parses are only classified.
    * @throws ProtocolException if a field or the body is missing or malformed
    */
   public RemotingRequest parse(RemotingCommand command, ByteBuffer body) {
@@ -100,7 +103,9 @@ public final class RequestParser {
     };
   }
 
-  /** Read here: the frame is gone when such a request is answered. */
+  /**
+   * Parses the JSON body now, because the frame is released before such a request is handled.
+   */
   private JsonObject json(int code, ByteBuffer body) {
     return switch (code) {
       case RequestCodes.BATCH_ACK_MESSAGE,
@@ -118,7 +123,9 @@ public final class RequestParser {
     };
   }
 
-  /** A send, as the fields of this code say it. */
+  /**
+   * Parses a send request, using the field names of the given request code.
+   */
   public static Send send(int code, Fields fields, ByteBuffer body) {
     boolean reply =
         code == RequestCodes.SEND_REPLY_MESSAGE || code == RequestCodes.SEND_REPLY_MESSAGE_V2;
@@ -156,7 +163,9 @@ public final class RequestParser {
     };
   }
 
-  /** Requests 10 and 324 have full names, 310, 320 and 325 a letter for each. */
+  /**
+   * Requests 10 and 324 use full field names; 310, 320 and 325 use single letters.
+   */
   private static String name(boolean full, String name, String letter) {
     return full ? name : letter;
   }

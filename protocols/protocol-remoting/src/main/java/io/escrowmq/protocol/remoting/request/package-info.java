@@ -1,7 +1,5 @@
 /**
- * What remoting clients ask, read from header fields and bodies with errors that name the field.
- * {@link io.escrowmq.protocol.remoting.request.RemotingRequest} is the list and the way in: the
- * compiler shows every place that must handle what is new there. Depends on the frame only.
+ * The requests of remoting clients, parsed from header fields and bodies, with errors that name the offending field. Start with {@link io.escrowmq.protocol.remoting.request.RemotingRequest}, which lists all request types. The interface is sealed, so the compiler reports every place that must handle a new type. Depends only on the frame format.
  */
 @NullMarked
 package io.escrowmq.protocol.remoting.request;

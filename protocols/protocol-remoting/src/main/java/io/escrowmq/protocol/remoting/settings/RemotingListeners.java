@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The name server is asked at the first listener; the broker role is where there is a broker. */
+/**
+ * The listener rules of the remoting protocol. Only the first listener has the name server role, and only listeners with a broker have the broker role.
+ */
 public final class RemotingListeners implements ListenerRules {
 
   private static final String NONE = Integer.toString(RemotingSettings.NO_LISTENER);
@@ -34,8 +36,7 @@ public final class RemotingListeners implements ListenerRules {
     }
     String replays =
         plan.asksWho()
-            ? ", and whoever reads such a connection can send its signed requests again, also"
-                + " changed into requests of another kind"
+            ? ", and anyone who can read such a connection can replay its signed requests," + " also as requests of another type"
             : "";
     return Optional.of(
         "RocketMQ clients may connect without TLS"

@@ -7,10 +7,14 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.time.Duration;
 import java.util.List;
 
-/** What operators can set for this protocol, below {@code escrowmq.remoting}. */
+/**
+ * The operator settings of this protocol, under {@code escrowmq.remoting}.
+ */
 public final class RemotingOptions {
 
-  /** Name of the protocol. */
+  /**
+   * The name of the protocol.
+   */
   public static final String ID = "remoting";
 
   static final StorageOption NAME_SERVER_PORT =
@@ -34,30 +38,27 @@ public final class RemotingOptions {
       StorageOption.number(
           "max-in-flight-per-connection",
           1_000,
-          "Most unanswered requests of a connection. When there are so many, the server stops"
-              + " reading from it.");
+          "Maximum number of in-flight requests per connection. At the limit, the server" + " stops reading from the connection.");
   static final StorageOption MAX_IN_FLIGHT_SIZE =
       StorageOption.size(
           "max-in-flight-size-per-connection",
           64 << 20,
-          "Largest size of these requests together, with the same effect.");
+          "Maximum total size of the in-flight requests per connection, with the same effect.");
   static final StorageOption MAX_SUBSCRIPTIONS =
       StorageOption.number(
           "max-subscriptions-per-client",
           2_000,
-          "Most groups and subscriptions that clients announce on one connection; a heartbeat with"
-              + " more is refused.");
+          "Maximum number of groups and subscriptions that clients register on one" + " connection; a heartbeat with more is rejected.");
   static final StorageOption MAX_WAITING_PULLS =
       StorageOption.number(
           "max-waiting-pulls-per-connection",
           10_000,
-          "Most pulls and pops of a connection that wait for messages; more are refused as overload.");
+          "Maximum number of long-polling pulls and pops per connection; more are rejected" + " as overload.");
   static final StorageOption MAX_OUTBOUND_SIZE =
       StorageOption.size(
           "max-outbound-size",
           8 << 20,
-          "Largest size of a connection's unsent answers. Beyond it, the server stops reading from"
-              + " it.");
+          "Maximum size of the unsent responses per connection. Above the limit, the server" + " stops reading from the connection.");
   static final StorageOption MAX_UNFINISHED_SIZE =
       StorageOption.size(
               "max-unfinished-size",
@@ -67,8 +68,7 @@ public final class RemotingOptions {
   static final StorageOption MAX_UNSENT_SIZE =
       StorageOption.size(
               "max-unsent-size",
-              "Memory for the unsent answers of all connections. When it is full, connections whose"
-                  + " clients read nothing are closed.")
+              "Memory for the unsent responses of all connections. When it is full," + " connections whose clients read nothing are closed.")
           .ifUnset("a quarter of the direct memory");
   static final StorageOption FRAME_TIMEOUT =
       StorageOption.duration(
@@ -79,9 +79,11 @@ public final class RemotingOptions {
       StorageOption.duration(
           "idle-timeout",
           Duration.ofMinutes(2),
-          "How long a connection may be silent before it is closed.");
+          "How long a connection may be idle before it is closed.");
 
-  /** In the order of the reference page. */
+  /**
+   * All options, in the order of the reference page.
+   */
   public static final List<StorageOption> ALL =
       List.of(
           StorageOption.onOff(ListenerRules.ENABLED, true, "Serves RocketMQ remoting clients."),

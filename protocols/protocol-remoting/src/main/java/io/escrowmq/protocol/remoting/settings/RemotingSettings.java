@@ -12,11 +12,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What is set for a listener; {@link RemotingOptions} says what it means.
- *
- * @param nameServerPort 0 picks a free one, {@link #NO_LISTENER} is for none
- * @param port the broker's, likewise
- * @param tls empty if off
+ * The settings of one listener, as documented in {@link RemotingOptions}.
+ * @param nameServerPort the name server port; 0 picks a free port, {@link #NO_LISTENER} disables the role
+ * @param port the broker port, with the same special values
+ * @param tls empty if TLS is off
  */
 public record RemotingSettings(
     String bindAddress,
@@ -29,22 +28,27 @@ public record RemotingSettings(
     FrameLimits frames,
     int eventLoops) {
 
-  /** What every key begins with, without the dot. */
+  /**
+   * The prefix of all keys, without the trailing dot.
+   */
   public static final String PREFIX = "escrowmq.remoting";
 
-  /** The port of a role that this listener does not have. */
+  /**
+   * The port value for a role that this listener does not have.
+   */
   public static final int NO_LISTENER = -1;
 
   private static final int MOST = 1_000_000;
 
   /**
-   * Encryption.
-   *
-   * @param required whether connections without TLS are refused
+   * The TLS settings.
+   * @param required whether connections without TLS are rejected
    */
   public record Tls(TlsFiles files, boolean required) {}
 
-  /** Bounds per server and connection. */
+  /**
+   * The limits per server and per connection.
+   */
   public record Limits(
       int connections,
       int connectionsPerAddress,
@@ -57,16 +61,17 @@ public record RemotingSettings(
       long unsentBytes,
       Duration idle) {
 
-    /** When to stop reading because of unsent answers, and when to go on. */
+    /**
+     * Returns the amounts of unsent responses at which reading pauses and resumes.
+     */
     public WriteBufferWaterMark outbound() {
       return new WriteBufferWaterMark(outboundBytes / 2, outboundBytes);
     }
   }
 
   /**
-   * Reads the options of a listener.
-   *
-   * @throws io.escrowmq.spi.protocol.BrokerException if one cannot be used
+   * Parses the options of a listener.
+   * @throws io.escrowmq.spi.protocol.BrokerException if an option is invalid
    */
   public static RemotingSettings parse(ProtocolSettings settings) {
     ProtocolOptions options = new ProtocolOptions(PREFIX, settings.options());

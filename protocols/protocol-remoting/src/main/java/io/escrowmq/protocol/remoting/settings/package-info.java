@@ -1,6 +1,5 @@
 /**
- * What operators set for the remoting protocol: {@code RemotingOptions} has it with its meaning,
- * {@code RemotingListeners} says how listeners differ, {@code RemotingSettings} is what one gets.
+ * The operator settings of the remoting protocol. {@code RemotingOptions} declares and documents them, {@code RemotingListeners} adapts them to each listener, and {@code RemotingSettings} holds the parsed values of one listener.
  */
 @NullMarked
 package io.escrowmq.protocol.remoting.settings;

@@ -8,8 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes JSON headers whose texts are ASCII and need no escape, as nearly all do. The bytes are
- * those that {@link JsonHeader#encodeAny} writes.
+ * A fast encoder for JSON headers whose strings are ASCII and need no escaping, which is true of nearly all headers. Produces the same bytes as {@link JsonHeader#encodeAny}.
  */
 final class AsciiJsonHeader {
   private static final byte[] CODE = "{\"code\":".getBytes(US_ASCII);
@@ -24,12 +23,16 @@ final class AsciiJsonHeader {
   private byte[] bytes = new byte[FrameEncoder.HEADER_ESTIMATE_BYTES];
   private int size;
 
-  /** Set once a text needs more than its characters' low bytes. */
+  /**
+   * Set when a string is null, is not ASCII or needs escaping.
+   */
   private boolean odd;
 
   private AsciiJsonHeader() {}
 
-  /** Appends the header, or nothing and answers false if it has other texts. */
+  /**
+   * Appends the header and returns true, or appends nothing and returns false if the header has an unsupported string.
+   */
   static boolean encode(RemotingCommand command, ByteBuf out) {
     AsciiJsonHeader header = new AsciiJsonHeader();
     header.write(command);
@@ -89,7 +92,7 @@ final class AsciiJsonHeader {
 
   private void text(@Nullable String text) {
     if (text == null) {
-      // Left out with its name.
+      // A null value is omitted together with its name, which only the general encoder does.
       odd = true;
       return;
     }

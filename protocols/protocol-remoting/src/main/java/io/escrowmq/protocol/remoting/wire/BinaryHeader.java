@@ -12,14 +12,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary header (Apache RocketMQ remoting protocol, header encoding 1):
+ * Encodes and decodes the binary header (Apache RocketMQ remoting protocol, header encoding 1):
  *
  * <pre>
  * int16 code | int8 language | int16 version | int32 opaque | int32 flag
  * int32 length + remark | int32 length + map of (int16 length + key, int32 length + value)
  * </pre>
  *
- * A length of zero and an absent value are the same.
+ * A length of zero is equivalent to an absent value.
  */
 final class BinaryHeader {
   private static final int FIXED_BYTES = 2 + 1 + 2 + 4 + 4 + 4 + 4;
@@ -51,7 +51,9 @@ final class BinaryHeader {
         HeaderEncoding.BINARY);
   }
 
-  /** A header of any length, without its fields and its remark. */
+  /**
+   * Decodes only the fixed fields of a header of any length, skipping the remark and the field map.
+   */
   static RemotingCommand outline(ByteBuf header) {
     if (header.readableBytes() < FIXED_BYTES) {
       throw bad("the binary header is shorter than its fixed fields");
@@ -105,7 +107,7 @@ final class BinaryHeader {
     }
     int start = in.readerIndex();
     in.skipBytes(length);
-    // Nearly every value is ASCII; only the rest pays for a strict decoder.
+    // Nearly every value is ASCII; only the others need the slower strict decoder.
     if (ByteBufUtil.isText(in, start, length, StandardCharsets.US_ASCII)) {
       return in.toString(start, length, StandardCharsets.US_ASCII);
     }

@@ -13,25 +13,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the byte stream into frames and decodes their headers. Every announced length is checked,
- * and memory for it taken from what all connections share, before it is waited for. Where a frame
- * is too long or finds no room, its header is read all the same, so that the sender can be told,
- * and the rest is dropped as it comes: the connection and its other requests go on. A frame that is
- * not complete in time is a fault. A fault is thrown as {@link ProtocolException} once; after a
- * fault that loses the frame boundaries the decoder swallows what still arrives until the
- * connection is closed.
- *
- * <p>The frame (Apache RocketMQ remoting protocol): {@code int32} length of what follows, {@code
- * int32} whose high byte is the header encoding and whose low 24 bits are the header length,
- * header, body.
+ * Splits the byte stream into frames and decodes their headers. Before waiting for a frame, the decoder validates the declared lengths and reserves memory from a budget that all connections share. If a frame is too long or no memory is available, the header is still read so that the sender can get an error response, and the rest is discarded as it arrives; the connection and its other requests are unaffected. A frame that does not arrive completely in time is a protocol error. An error is thrown once as a {@link ProtocolException}. After an error that loses the frame boundaries, the decoder discards all input until the connection is closed. <p>Frame layout (Apache RocketMQ remoting protocol): {@code int32} length of what follows, {@code int32} whose high byte is the header encoding and whose low 24 bits are the header length, header, body.
  */
 public final class FrameDecoder extends ByteToMessageDecoder {
   private static final int LENGTHS_BYTES = 8;
 
-  /** Netty reads at most this much at once: so much of the next frame may come with the last. */
+  /**
+   * The maximum size of one Netty read. Up to this much of the next frame may arrive with the end of the current one.
+   */
   private static final int READ_BYTES = 64 * 1024;
 
-  /** How often an unfinished frame is looked at before it counts as too slow. */
+  /**
+   * The number of checks of an incomplete frame before the frame times out.
+   */
   private static final int LOOKS = 10;
 
   private final FrameLimits limits;
@@ -41,13 +35,17 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   private long framesBefore;
   private long toDropBytes;
 
-  /** A decoder for one connection. */
+  /**
+   * Creates a decoder for one connection.
+   */
   public FrameDecoder(FrameLimits limits, FrameMemory.Share memory) {
     this.limits = limits;
     this.memory = memory;
   }
 
-  /** A decoder for a connection that shares its memory with no other. */
+  /**
+   * Creates a decoder for a connection that shares no memory budget with others.
+   */
   public FrameDecoder(FrameLimits limits) {
     this(
         limits,
@@ -76,9 +74,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   }
 
   /**
-   * Takes the next whole frame off {@code in}, or returns null if it has not arrived in full. The
-   * frame's body is a retained slice.
-   *
+   * Reads the next complete frame from {@code in}, or returns null if the frame has not fully arrived. The frame's body is a retained slice.
    * @throws ProtocolException if the lengths or the header are malformed
    */
   @Nullable RemotingFrame next(ByteBuf in) {
@@ -120,7 +116,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     return headerBytes;
   }
 
-  /** Waits for the rest of a frame, or gives the refusal of one that is not to be waited for. */
+  /**
+   * Handles an incomplete or oversized frame. Returns null to wait for more bytes, or a rejected frame if the frame is too long or no memory is available.
+   */
   private @Nullable RemotingFrame unfinished(
       ByteBuf in, int length, int headerBytes, boolean allowed) {
     if (allowed && memory.hold(neededBytes(length))) {
@@ -134,10 +132,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       if (!memory.hold(untilBody)) {
         throw new ProtocolException(
             Fault.BAD_FRAME,
-            "a header of "
+            "no memory for a header of "
                 + headerBytes
-                + " bytes finds no memory: too much of other requests is on its way. Raise"
-                + " escrowmq.remoting.max-unfinished-size if that is wanted");
+                + " bytes: too many other requests are still being received. Raise" + " escrowmq.remoting.max-unfinished-size if this load is expected");
       }
       return null;
     }
@@ -157,7 +154,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     return 4 + length + (length > READ_BYTES ? READ_BYTES : 0);
   }
 
-  /** Gives the buffer its final size at once: as it grows by itself, it takes up to twice that. */
+  /**
+   * Grows the buffer to its final size in one step. Automatic growth could allocate up to twice as much.
+   */
   private static void fit(ByteBuf in, int bytes) {
     if (in.capacity() < bytes && in.maxCapacity() >= bytes && in.refCnt() == 1) {
       in.discardReadBytes();
@@ -201,7 +200,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     if (!watched) {
       return;
     }
-    // While the server itself does not read, the peer cannot finish.
+    // While the server has paused reading, the peer cannot complete the frame.
     boolean reading = context.channel().config().isAutoRead();
     int looks = frame == framesBefore ? looksBefore : 0;
     if (reading && frame == framesBefore) {
@@ -210,8 +209,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     if (looks == LOOKS) {
       fail(context, "a frame was not complete after " + limits.patience().toMillis() + " ms");
     } else if (reading && !memory.hold(internalBuffer().capacity())) {
-      // A few bytes may lie in a large buffer; by now that counts.
-      fail(context, "a frame comes slowly while there is no memory for more unfinished ones");
+      // A few bytes may occupy a large buffer; from now on the whole capacity is counted.
+      fail(context, "a frame is arriving slowly and there is no memory for more incomplete frames");
     } else {
       lookLater(context, framesBefore, looks);
     }
@@ -237,7 +236,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     memory.free();
   }
 
-  /** The header without its fields and its remark, which may be of any length. */
+  /**
+   * Decodes a header without its fields and remark, which may be of any length.
+   */
   private static RemotingCommand outline(HeaderEncoding encoding, ByteBuf header) {
     return switch (encoding) {
       case JSON -> JsonHeader.outline(header);
@@ -245,7 +246,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     };
   }
 
-  /** Decodes what follows the length word of one frame. */
+  /**
+   * Decodes one frame, starting after its length word.
+   */
   static RemotingFrame decodeFrame(ByteBuf frame, FrameLimits limits) {
     int length = frame.readableBytes();
     int word = frame.readInt();

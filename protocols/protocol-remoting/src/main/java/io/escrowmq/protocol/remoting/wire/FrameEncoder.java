@@ -4,14 +4,20 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Writes frames; the mirror of {@link FrameDecoder}. */
+/**
+ * Encodes frames; the counterpart of {@link FrameDecoder}.
+ */
 public final class FrameEncoder {
-  /** Room to reserve for lengths and header of a usual answer. */
+  /**
+   * The space to reserve for the length fields and the header of a typical response.
+   */
   public static final int HEADER_ESTIMATE_BYTES = 384;
 
   private FrameEncoder() {}
 
-  /** Bytes of a body given in pieces. */
+  /**
+   * Returns the total size of a body that consists of several buffers.
+   */
   public static int bodyBytes(List<ByteBuffer> body) {
     int bytes = 0;
     for (ByteBuffer piece : body) {
@@ -21,9 +27,8 @@ public final class FrameEncoder {
   }
 
   /**
-   * Appends a frame. If it fails, nothing was appended.
-   *
-   * @param body the pieces of the body in order; their positions do not move
+   * Appends a frame. On failure, nothing is appended.
+   * @param body the buffers of the body, in order; their positions are not changed
    */
   public static void encode(RemotingCommand command, List<ByteBuffer> body, ByteBuf out) {
     int start = out.writerIndex();

@@ -3,15 +3,12 @@ package io.escrowmq.protocol.remoting.wire;
 import java.time.Duration;
 
 /**
- * Bounds that are checked before memory is reserved for what a peer announces.
- *
- * @param maxFrameBytes largest value of the first word of a frame (what follows that word), 16 MiB
- *     by default as on both ends of Apache RocketMQ
- * @param maxHeaderBytes largest header; 256 KiB holds the 32 KiB of properties that the protocol
- *     allows even when JSON escapes every byte of them
- * @param maxExtFields most entries of the header's field map
- * @param maxJsonBodyBytes largest JSON body (heartbeats, lock requests)
- * @param patience how long a frame that has begun may take until it is complete
+ * The limits that are checked before memory is reserved for the lengths that a peer declares.
+ * @param maxFrameBytes the maximum value of a frame's first word (the length of what follows that word); 16 MiB by default, as in Apache RocketMQ's clients and servers
+ * @param maxHeaderBytes the maximum header size; 256 KiB holds the 32 KiB of properties that the protocol allows even if JSON escapes every byte
+ * @param maxExtFields the maximum number of entries in the header's field map
+ * @param maxJsonBodyBytes the maximum size of a JSON body (heartbeats, lock requests)
+ * @param patience how long a partially received frame may take to complete
  */
 public record FrameLimits(
     int maxFrameBytes,
@@ -20,7 +17,9 @@ public record FrameLimits(
     int maxJsonBodyBytes,
     Duration patience) {
 
-  /** The limits of a server whose settings say nothing about them. */
+  /**
+   * The default limits.
+   */
   public static final FrameLimits DEFAULT =
       new FrameLimits(16 * 1024 * 1024, 256 * 1024, 256, 1024 * 1024, Duration.ofSeconds(30));
 

@@ -1,12 +1,12 @@
 package io.escrowmq.protocol.remoting.wire;
 
 /**
- * How the header of a frame is written; the high byte of the second word of a frame says which.
- * Replies must use the encoding of their request, because a client that never set the binary form
- * reads JSON only (Apache RocketMQ remoting protocol).
+ * The encoding of a frame's header, given by the high byte of the frame's second word. A response must use the encoding of its request, because a client that is not configured for the binary form reads only JSON (Apache RocketMQ remoting protocol).
  */
 public enum HeaderEncoding {
-  /** A JSON object; what official clients send unless told otherwise. */
+  /**
+   * A JSON object; the default of official clients.
+   */
   JSON(0),
   /** Fixed fields followed by length-prefixed text and a length-prefixed map. */
   BINARY(1);
@@ -34,7 +34,7 @@ public enum HeaderEncoding {
       default ->
           throw new ProtocolException(
               ProtocolException.Fault.BAD_FRAME,
-              "the frame says header encoding "
+              "the frame declares header encoding "
                   + code
                   + ", but only 0 (JSON) and 1 (binary) exist");
     };

@@ -14,10 +14,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * The JSON header (Apache RocketMQ remoting protocol, header encoding 0): an object with {@code
- * code}, {@code language} (a name), {@code version}, {@code opaque}, {@code flag}, {@code remark},
- * {@code extFields} (text to text) and {@code serializeTypeCurrentRPC}. Members that are absent
- * have the defaults of the official implementation; unknown members are skipped.
+ * Encodes and decodes the JSON header (Apache RocketMQ remoting protocol, header encoding 0): an object with {@code code}, {@code language} (a name), {@code version}, {@code opaque}, {@code flag}, {@code remark}, {@code extFields} (a map of strings) and {@code serializeTypeCurrentRPC}. Absent members take the defaults of the official implementation; unknown members are skipped.
  */
 final class JsonHeader {
   private JsonHeader() {}
@@ -27,7 +24,9 @@ final class JsonHeader {
     return ordinary == null ? decodeAny(header, limits) : ordinary;
   }
 
-  /** Any header: what the quick reader for ordinary ones leaves. */
+  /**
+   * Decodes any header. The fallback for headers that the fast decoder does not support.
+   */
   static RemotingCommand decodeAny(ByteBuf header, FrameLimits limits) {
     try (JsonParser parser = JsonText.parser(ByteBufUtil.getBytes(header))) {
       return new Reader(parser, limits).read();
@@ -37,7 +36,9 @@ final class JsonHeader {
     }
   }
 
-  /** A header of any length, without its fields and its remark; it is not copied. */
+  /**
+   * Decodes a header of any length without copying it, skipping the fields and the remark.
+   */
   static RemotingCommand outline(ByteBuf header) {
     try (JsonParser parser = JsonText.parser(new ByteBufInputStream(header))) {
       return new Reader(parser, null).read();
@@ -53,7 +54,9 @@ final class JsonHeader {
     }
   }
 
-  /** Any header: what the quick writer of plain texts leaves. */
+  /**
+   * Encodes any header. The fallback for headers that the fast ASCII encoder does not support.
+   */
   static void encodeAny(RemotingCommand command, ByteBuf out) {
     Map<String, String> fields = new LinkedHashMap<>(command.extFields());
     fields.values().removeIf(Objects::isNull);
@@ -74,7 +77,9 @@ final class JsonHeader {
   private static final class Reader {
     private final JsonParser parser;
 
-    /** Null where fields and remark are skipped. */
+    /**
+     * Null if the fields and the remark are to be skipped.
+     */
     private final @Nullable FrameLimits limits;
 
     private int code;

@@ -18,15 +18,13 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
 /**
- * Reads the JSON that clients of every age send. It is lenient about quoting, because old encoders
- * wrote bare and single-quoted names, and strict about size: depth, number length and name length
- * are bounded, and type hints have no meaning, so nothing in a text can name a class.
+ * Parses the JSON of all client versions. The parser is lenient about quoting, because old encoders wrote unquoted and single-quoted names. It is strict about size: depth, number length and name length are bounded. Type hints are ignored, so input cannot cause a class to be instantiated.
  */
 public final class JsonText {
   private static final int MAX_DEPTH = 32;
 
   /**
-   * Members and elements in one text: each takes many times the memory of its shortest spelling.
+   * The maximum number of members and elements in one document. Each takes many times more memory than its shortest encoding.
    */
   private static final int MAX_VALUES = 100_000;
 
@@ -48,7 +46,9 @@ public final class JsonText {
   private static final JsonObject.ErrorFactory ERRORS =
       (_, message) -> new ProtocolException(Fault.BAD_BODY, message);
 
-  /** Of a request that has none. */
+  /**
+   * The empty object, for requests without a JSON body.
+   */
   public static final JsonObject NONE = JsonObject.lenient("the body", Map.of(), ERRORS);
 
   private JsonText() {}
@@ -62,10 +62,8 @@ public final class JsonText {
   }
 
   /**
-   * Parses a body whose root is an object into maps, lists, strings, longs and booleans. Members
-   * that are null are left out.
-   *
-   * @throws ProtocolException if the text is no JSON object; {@code what} names it in the message
+   * Parses a body whose root is an object into maps, lists, strings, longs and booleans. Null members are omitted.
+   * @throws ProtocolException if the input is not a JSON object; {@code what} names the input in the message
    */
   public static JsonObject object(byte[] utf8, String what) {
     try (JsonParser parser = parser(utf8)) {
@@ -78,13 +76,17 @@ public final class JsonText {
     }
   }
 
-  /** Where a parser gave up; its own words would quote the text. */
+  /**
+   * Describes the location of a parse error. The parser's own message is not used, because it would quote the input.
+   */
   static String place(JacksonException e) {
     TokenStreamLocation location = e.getLocation();
     return location == null ? "" : " near byte " + location.getByteOffset();
   }
 
-  /** Builds the values of one text. */
+  /**
+   * Builds the values of one document.
+   */
   private static final class Values {
     private final JsonParser parser;
     private int built;

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.io.JsonStringEncoder;
 
 /**
- * Writes JSON as official clients read it: maps, collections, texts, and bare numbers and truth
- * values. It can also write what is not JSON but is spoken on this wire: names that are bare
- * numbers ({@code {0:"..."}}) or whole objects ({@code {{"topic":"t"}:{...}}}).
+ * Serializes maps, collections, strings, numbers and booleans to JSON for official clients. Also supports the non-standard keys that this protocol uses: unquoted numbers ({@code {0:"..."}}) and whole objects ({@code {{"topic":"t"}:{...}}}).
  */
 public final class JsonWriter {
   private final StringBuilder out = new StringBuilder(256);
 
   private JsonWriter() {}
 
-  /** A value that is in the form of this writer already. */
+  /**
+   * A value that is already serialized and is written verbatim.
+   */
   public record Written(String text) {
     @Override
     public String toString() {
@@ -28,7 +28,9 @@ public final class JsonWriter {
     }
   }
 
-  /** An object of names and values in turn; a value that is null is left out with its name. */
+  /**
+   * Builds an object from alternating names and values. Members with a null value are omitted.
+   */
   public static Map<Object, Object> object(@Nullable Object... namesAndValues) {
     Map<Object, Object> members = new LinkedHashMap<>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -40,7 +42,9 @@ public final class JsonWriter {
     return members;
   }
 
-  /** An object with a member for each of these. */
+  /**
+   * Builds an object with one member for each element of a stream.
+   */
   public static <T> Map<Object, Object> object(
       Stream<T> each, Function<T, Object> name, Function<T, Object> value) {
     Map<Object, Object> members = new LinkedHashMap<>();
@@ -48,14 +52,18 @@ public final class JsonWriter {
     return members;
   }
 
-  /** The text of a value. */
+  /**
+   * Serializes a value to a string.
+   */
   public static String text(Object value) {
     JsonWriter writer = new JsonWriter();
     writer.write(value);
     return writer.out.toString();
   }
 
-  /** The text of a value, in UTF-8. */
+  /**
+   * Serializes a value to UTF-8.
+   */
   public static byte[] bytes(Object value) {
     return text(value).getBytes(StandardCharsets.UTF_8);
   }

@@ -8,19 +8,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names and values that most headers have, so that they need not be made anew for each. Nothing
- * depends on a text being known. A text is compared as up to three words of eight bytes, filled up
- * with zeros, which no text here has.
+ * Interns the names and values that occur in most headers, to avoid allocating them for each request. This is only an optimization. A string is compared as up to three 8-byte words, padded with zero bytes, which none of the strings contains.
  */
 final class KnownTexts {
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private static final String TEXTS =
-      // Members of the header, and what stands in them
+      // Header members and their values
       "code flag language opaque version remark extFields serializeTypeCurrentRPC JSON ROCKETMQ"
           + " JAVA GO CPP PYTHON DOTNET RUST NODE_JS"
-          // Fields of requests and of answers to the server's own
+          // Fields of client requests, and of responses to the server's requests
           + " a b c d e f g h i j k l m n o bname topic queueId queueOffset producerGroup"
           + " consumerGroup group commitLogOffset tranStateTableOffset commitOrRollback"
           + " fromTransactionCheck msgId transactionId sysFlag bornTimestamp properties"
@@ -29,14 +27,16 @@ final class KnownTexts {
           + " maxMsgBytes setZeroIfNotFound timestamp boundaryType clientID clientId offset"
           + " delayLevel originMsgId originTopic exp expType extraInfo initMode invisibleTime order"
           + " pollTime bornTime attemptId acceptStandardJsonOnly AccessKey Signature"
-          // Their usual values
+          // Common field values
           + " true false 0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 32 -1 TAG TBW102 *";
 
   private static final int LONGEST = 3 * Long.BYTES;
   private static final int SLOT_BITS = 9;
   private static final int SLOTS = 1 << SLOT_BITS;
 
-  /** Text by slot; with the words it is made of. Never changed once it is filled. */
+  /**
+   * An open-addressing hash table of the strings; the parallel arrays hold their words. Never modified after initialization.
+   */
   private static final String[] KNOWN = new String[SLOTS];
 
   private static final long[] FIRST = new long[SLOTS];
@@ -64,9 +64,8 @@ final class KnownTexts {
   private KnownTexts() {}
 
   /**
-   * The text of these bytes, if it is known.
-   *
-   * @param ascii the bytes, none of them zero, with seven more behind them
+   * Returns the interned string for these bytes, or null if there is none.
+   * @param ascii the bytes, none of them zero, followed by at least seven more bytes
    */
   static @Nullable String find(byte[] ascii, int from, int length) {
     if (length > LONGEST) {
@@ -85,7 +84,9 @@ final class KnownTexts {
     return null;
   }
 
-  /** The next eight of so many bytes that are left, or fewer and zeros; zero if none is left. */
+  /**
+   * Reads the next eight of the remaining bytes, padded with zeros if fewer remain. Returns 0 if none remain.
+   */
   private static long word(byte[] ascii, int at, int left) {
     if (left <= 0) {
       return 0;

@@ -1,9 +1,7 @@
 package io.escrowmq.protocol.remoting.wire;
 
 /**
- * The language a peer says it is written in; informational only. The code is the byte of a binary
- * header (Apache RocketMQ remoting protocol). An unknown byte or name reads as {@link #OTHER},
- * because a third-party client must not be refused for it.
+ * The programming language that a peer reports; informational only. The code is the byte in a binary header (Apache RocketMQ remoting protocol). An unknown byte or name maps to {@link #OTHER}, so that third-party clients are not rejected.
  */
 public enum Language {
   JAVA(0),
@@ -29,12 +27,16 @@ public enum Language {
     this.code = code;
   }
 
-  /** The byte of the binary header. */
+  /**
+   * Returns the byte used in a binary header.
+   */
   public int code() {
     return code;
   }
 
-  /** The language of a byte of the binary header. */
+  /**
+   * Returns the language for a byte of a binary header.
+   */
   public static Language ofCode(int code) {
     for (Language language : ALL) {
       if (language.code == code) {
@@ -44,7 +46,9 @@ public enum Language {
     return OTHER;
   }
 
-  /** The language of a name in a JSON header. */
+  /**
+   * Returns the language for a name in a JSON header.
+   */
   public static Language ofName(String name) {
     for (Language language : ALL) {
       if (language.name().equals(name)) {

@@ -10,10 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads JSON headers of the shape that official clients write: known members, no white space, no
- * nesting but the fields', whole numbers of 32 bits, texts in valid UTF-8 with the usual escapes.
- * Anything else, and all that is wrong, it leaves to the complete parser, by answering null; so
- * what it does answer is what the complete parser would have.
+ * A fast decoder for JSON headers of the shape that official clients write: known members, no white space, no nesting except the field map, 32-bit integers, and valid UTF-8 strings with the common escapes. For any other input, including invalid input, the decoder returns null so that the full parser takes over. A non-null result therefore always equals that of the full parser.
  */
 final class OrdinaryJsonHeader {
   private static final VarHandle WORDS =
@@ -22,7 +19,9 @@ final class OrdinaryJsonHeader {
   private static final long ONES = 0x0101010101010101L;
   private static final long HIGH_BITS = 0x8080808080808080L;
 
-  /** Zeros behind the header: a text ends there at the latest, and words can be read whole. */
+  /**
+   * The number of zero bytes after the header. They terminate any string and allow whole words to be read.
+   */
   private static final int PADDING = 2 * Long.BYTES;
 
   private static final int MAX_NAME_BYTES = 256;
@@ -33,7 +32,9 @@ final class OrdinaryJsonHeader {
   private final int maxFields;
   private int at;
 
-  /** Set once something was read that is not for this reader; what it says then has no meaning. */
+  /**
+   * Set when the input is not supported by this decoder. Values parsed after that are meaningless.
+   */
   private boolean odd;
 
   private boolean codeSeen;
@@ -50,7 +51,9 @@ final class OrdinaryJsonHeader {
     this.maxFields = maxFields;
   }
 
-  /** The header, or null if it is not of the ordinary shape. Leaves the buffer as it is. */
+  /**
+   * Returns the header, or null if its shape is not supported. The buffer is not modified.
+   */
   static @Nullable RemotingCommand decode(ByteBuf header, FrameLimits limits) {
     int length = header.readableBytes();
     byte[] json = new byte[length + PADDING];
@@ -85,7 +88,7 @@ final class OrdinaryJsonHeader {
       case "remark" -> remark = text();
       case "extFields" -> fields = fields();
       case "serializeTypeCurrentRPC" -> {
-        // The frame says it too, and is believed.
+        // Ignored, because the encoding in the frame is authoritative.
         var _ = text();
       }
       default -> odd = true;
@@ -108,7 +111,9 @@ final class OrdinaryJsonHeader {
     return read;
   }
 
-  /** A field's value: text as it is, numbers as they are written. */
+  /**
+   * Reads a field value: the content of a string, or a number as written.
+   */
   private String value() {
     if (json[at] == '"') {
       return text();
@@ -124,7 +129,9 @@ final class OrdinaryJsonHeader {
     return (int) number;
   }
 
-  /** A whole number of at most ten digits. */
+  /**
+   * Reads an integer of at most ten digits.
+   */
   private long digits() {
     boolean negative = take('-');
     int from = at;
@@ -132,7 +139,7 @@ final class OrdinaryJsonHeader {
     while (json[at] >= '0' && json[at] <= '9' && at - from < MAX_DIGITS) {
       number = number * 10 + (json[at++] - '0');
     }
-    // The complete parser knows what to say of 01 and what a field of -0 is.
+    // Leave leading zeros (01) and negative zero (-0) to the full parser.
     odd |= at == from || (json[from] == '0' && (negative || at - from > 1));
     return negative ? -number : number;
   }
@@ -154,7 +161,9 @@ final class OrdinaryJsonHeader {
     return take('"') ? ascii(from, at - 1) : unescaped(from);
   }
 
-  /** The text that begins there and is not plain at the current byte. Moves it together. */
+  /**
+   * Reads the rest of a string that starts at the given index and has an escape or a non-ASCII byte at the current position. Unescapes in place.
+   */
   private String unescaped(int from) {
     int to = at;
     boolean ascii = true;
@@ -163,7 +172,8 @@ final class OrdinaryJsonHeader {
         json[to++] = escaped();
       } else {
         ascii = false;
-        // What is neither plain nor escaped is part of a longer character, or a control character.
+        // A byte that is neither plain nor escaped belongs to a multi-byte character or is a
+        // control character.
         odd |= json[at] >= 0;
         json[to++] = json[at++];
       }
@@ -175,7 +185,9 @@ final class OrdinaryJsonHeader {
     return ascii ? ascii(from, to) : utf8(from, to);
   }
 
-  /** The character that the rest of an escape stands for. */
+  /**
+   * Decodes the escape sequence that follows a backslash.
+   */
   private byte escaped() {
     byte kind = json[at++];
     return switch (kind) {
@@ -193,7 +205,9 @@ final class OrdinaryJsonHeader {
     };
   }
 
-  /** An ASCII character, by its number. */
+  /**
+   * Decodes the four hex digits of a Unicode escape, which must denote an ASCII character.
+   */
   private byte hex() {
     expect('0');
     expect('0');
@@ -204,7 +218,9 @@ final class OrdinaryJsonHeader {
     return (byte) (high << 4 | low);
   }
 
-  /** Where the first byte from there on is that is not plain: the zero at the end at the latest. */
+  /**
+   * Returns the index of the first byte at or after the given index that is not plain. The zero padding ends the search at the latest.
+   */
   private int plainUpTo(int from) {
     int word = from;
     long odd = notPlain((long) WORDS.get(json, word));
@@ -216,9 +232,7 @@ final class OrdinaryJsonHeader {
   }
 
   /**
-   * Zero if all eight bytes are ASCII, and none is a control character, a quote or a backslash;
-   * else the lowest bit is the high bit of the first that is. (Subtracting borrows from the byte
-   * above only where a byte is too small, which is then the first.)
+   * Returns 0 if all eight bytes are ASCII and none is a control character, a quote or a backslash. Otherwise the lowest set bit is the high bit of the first such byte. (A subtraction borrows from the next higher byte only at a byte that is too small, so bytes before the first match are unaffected.)
    */
   private static long notPlain(long bytes) {
     long controls = bytes - ' ' * ONES;
@@ -234,7 +248,7 @@ final class OrdinaryJsonHeader {
 
   private String utf8(int from, int to) {
     String text = new String(json, from, to - from, StandardCharsets.UTF_8);
-    // What replaces invalid bytes.
+    // The replacement character for invalid bytes.
     odd |= text.indexOf('\uFFFD') >= 0;
     return text;
   }

@@ -3,43 +3,60 @@ package io.escrowmq.protocol.remoting.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peer sent something that is not the protocol. The message says what was wrong in words the
- * author of a client can act on; it never carries the offending bytes.
+ * Thrown when a peer violates the protocol. The message describes the problem so that the author of a client can fix it, and never includes the offending bytes.
  */
 public final class ProtocolException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** How much of the connection is still usable after the fault. */
+  /**
+   * The kind of violation, which determines whether the connection remains usable.
+   */
   public enum Fault {
-    /** The frame boundaries are lost or cannot be trusted: the connection must be closed. */
+    /**
+     * The frame boundaries are lost or unreliable. The connection must be closed.
+     */
     BAD_FRAME,
-    /** The frame is whole but its header cannot be read: nobody can be answered, so close too. */
+    /**
+     * The frame is complete but its header cannot be parsed. No response is possible, so the connection must be closed.
+     */
     BAD_HEADER,
-    /** The header is readable, a field of the request is missing or malformed: answer an error. */
+    /**
+     * The header is valid, but a request field is missing or malformed. The client gets an error response.
+     */
     BAD_FIELD,
-    /** The header is readable, the body is malformed: answer an error. */
+    /**
+     * The header is valid, but the body is malformed. The client gets an error response.
+     */
     BAD_BODY
   }
 
   private final Fault fault;
 
-  /** A fault with a sentence for the peer. */
+  /**
+   * Creates an exception with a message for the peer.
+   */
   public ProtocolException(Fault fault, String message) {
     this(fault, message, null);
   }
 
-  /** A fault with a sentence for the peer and the parser's own reason. */
+  /**
+   * Creates an exception with a message for the peer and the parser's exception as the cause.
+   */
   public ProtocolException(Fault fault, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.fault = fault;
   }
 
-  /** What the fault leaves usable. */
+  /**
+   * Returns the kind of violation.
+   */
   public Fault fault() {
     return fault;
   }
 
-  /** Whether the connection can go on after an error answer. */
+  /**
+   * Whether the connection remains usable after an error response.
+   */
   public boolean answerable() {
     return switch (fault) {
       case BAD_FIELD, BAD_BODY -> true;

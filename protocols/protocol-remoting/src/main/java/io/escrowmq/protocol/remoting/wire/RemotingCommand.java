@@ -4,18 +4,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of one remoting frame: a request when bit 0 of the flag is clear, else the response to
- * the request with the same opaque number. Immutable, apart from the map the creator hands over.
- *
- * @param code request or response code; POP codes that were cut to 16 bits by the binary encoding
- *     are already restored
- * @param language what the peer says it is written in
- * @param version the peer's release as an ordinal of the official version list, 0 if unknown
+ * The header of one remoting frame: a request if bit 0 of the flag is clear, otherwise the response to the request with the same opaque number. Immutable, except that the field map is not copied.
+ * @param code the request or response code; POP codes that the binary encoding truncated to 16 bits are already restored
+ * @param language the programming language that the peer reports
+ * @param version the peer's release as an ordinal of the official version list, or 0 if unknown
  * @param opaque correlates a response with its request; chosen by the sender of the request
- * @param flag bit 0 = response, bit 1 = one-way (never answered)
- * @param remark text for people, usually the reason of a failure
- * @param extFields the request's or response's own fields
- * @param encoding how the header was, or is to be, written
+ * @param flag bit 0 = response, bit 1 = one-way (no response)
+ * @param remark human-readable text, usually the reason for a failure
+ * @param extFields the fields specific to the request or response
+ * @param encoding the encoding in which the header was received or is to be written
  */
 public record RemotingCommand(
     int code,
@@ -30,13 +27,13 @@ public record RemotingCommand(
   /** Set in {@link #flag} of a response. */
   public static final int RESPONSE_BIT = 1;
 
-  /** Set in {@link #flag} of a request that must not be answered. */
+  /**
+   * Set in {@link #flag} of a request that must not get a response.
+   */
   public static final int ONE_WAY_BIT = 1 << 1;
 
   /**
-   * The release this server announces, an ordinal of the official version list (5.5.0). Clients
-   * keep the number of the heartbeat response and refuse some features when it is below 4.1.0's
-   * 232.
+   * The release that this server reports, as an ordinal of the official version list (5.5.0). Clients remember the version in the heartbeat response and refuse some features if it is below 232 (4.1.0).
    */
   public static final int SERVER_VERSION = 513;
 
@@ -45,20 +42,24 @@ public record RemotingCommand(
     return (flag & RESPONSE_BIT) != 0;
   }
 
-  /** Whether the sender does not listen for a response. */
+  /**
+   * Whether the sender expects no response.
+   */
   public boolean oneWay() {
     return (flag & ONE_WAY_BIT) != 0;
   }
 
   /**
-   * A response to this request, in the request's own header encoding and with its opaque number.
+   * Creates a response to this request, with the request's header encoding and opaque number.
    */
   public RemotingCommand answer(int code, @Nullable String remark, Map<String, String> fields) {
     return new RemotingCommand(
         code, Language.JAVA, SERVER_VERSION, opaque, RESPONSE_BIT, remark, fields, encoding);
   }
 
-  /** A request of the server to a client. */
+  /**
+   * Creates a request from the server to a client.
+   */
   public static RemotingCommand request(
       int code, int opaque, boolean oneWay, Map<String, String> fields, HeaderEncoding encoding) {
     return new RemotingCommand(

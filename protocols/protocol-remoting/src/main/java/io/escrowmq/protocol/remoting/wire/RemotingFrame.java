@@ -4,30 +4,38 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decoded frame. The body is a retained slice of the connection's read buffer: whoever takes the
- * frame releases it exactly once.
- *
- * @param command the header; of a refused frame without its fields and its remark
+ * A decoded frame. The body is a retained slice of the connection's read buffer, so the receiver must release the frame exactly once.
+ * @param command the header; without fields and remark if the frame was rejected
  * @param body the bytes after the header, possibly empty
- * @param refusal why the frame was not read, null if it was; the peer is to be told
+ * @param refusal the reason why the frame was dropped, to be reported to the peer; null if the frame was read
  */
 public record RemotingFrame(RemotingCommand command, ByteBuf body, @Nullable Refusal refusal) {
 
-  /** Why a frame was dropped whose sender can be answered. */
+  /**
+   * The reason for dropping a frame whose sender can still get a response.
+   */
   public sealed interface Refusal {
-    /** It will never be taken: the header or the whole is longer than allowed. */
+    /**
+     * The header or the whole frame exceeds the size limit. A retry cannot succeed.
+     */
     record TooLong(int frameBytes, int headerBytes, FrameLimits limits) implements Refusal {}
 
-    /** Too much is on its way at the moment; the same frame may be taken later. */
+    /**
+     * Too much memory is currently used by other incomplete frames. A retry may succeed.
+     */
     record NoRoom(int frameBytes) implements Refusal {}
   }
 
-  /** A frame that was read. */
+  /**
+   * Creates a frame that was read completely.
+   */
   public RemotingFrame(RemotingCommand command, ByteBuf body) {
     this(command, body, null);
   }
 
-  /** Gives the body's memory back. */
+  /**
+   * Releases the body buffer.
+   */
   public void release() {
     body.release();
   }

@@ -29,7 +29,9 @@ public final class ResponseCodes {
   public static final int USER_NOT_EXIST = 3001;
   public static final int POLICY_NOT_EXIST = 3002;
 
-  /** Codes of this server's own requests; no RocketMQ release has any from 30000 to 30999. */
+  /**
+   * Response codes of EscrowMQ's extension requests; no RocketMQ release uses codes from 30000 to 30999.
+   */
   public static final int TRANSACTION_NOT_FOUND = 30_101;
 
   public static final int TRANSACTION_DECIDED = 30_102;

@@ -96,7 +96,7 @@ final class RequestParserTest {
         Map<String, String> fields = new HashMap<>(request.getValue());
         fields.put(name, "many");
         assertThatThrownBy(() -> parse(request.getKey(), fields))
-            .hasMessageContaining("'" + name + "' is not a whole number");
+            .hasMessageContaining("'" + name + "' is not an integer");
       }
     }
   }
