@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory of a server's files: checked before anything is opened in it, and closed to the
- * other accounts of the machine, who could read messages and users' secrets there.
+ * Prepares the server's data directory: checks it before anything is opened in it, and denies access to the machine's other accounts, which could otherwise read messages and users' secrets.
  */
 final class DataDirectory {
 
@@ -29,17 +28,16 @@ final class DataDirectory {
   private DataDirectory() {}
 
   /**
-   * Creates the directory if it is missing and proves that files can be created in it.
-   *
-   * @param engine whose store is in a directory of its own below it
-   * @throws NodeStartException if not
+   * Creates the directory if it is missing and verifies that files can be created in it.
+   * @param engine the name of the storage engine, whose store is in a subdirectory of that name
+   * @throws NodeStartException if the directory is not writable
    */
   static void prepare(Path directory, String engine) {
     try {
       OwnerOnly.create(directory);
       Files.delete(Files.createTempFile(directory, ".probe", ""));
       if (EndpointsFile.owner(directory).isEmpty()) {
-        EndpointsFile.remove(directory); // left by a process that was killed
+        EndpointsFile.remove(directory); // stale file of a killed process
       }
       close(directory, engine);
       ScratchFolder.useForNativeParts(directory);
@@ -50,13 +48,14 @@ final class DataDirectory {
           e.toString(),
           e.toString().contains(ServiceUnit.READ_ONLY)
               ? ServiceUnit.letWrite(directory.toAbsolutePath().normalize())
-              : "Give this user the right to write there, or choose another directory with"
-                  + " --escrowmq.data-dir=<directory>.",
+              : "Give this user write permission on the directory, or choose another" + " directory with --escrowmq.data-dir=<directory>.",
           e);
     }
   }
 
-  /** Other people's files in the same directory stay open to them: then only ours are closed. */
+  /**
+   * Restricts the directory to its owner. If the directory also contains unrelated files, or its permissions cannot be changed, only the store and the logs are restricted.
+   */
   private static void close(Path directory, String engine) throws IOException {
     List<String> engines = EscrowNode.engines();
     if (hasOnlyOurs(directory, engines) && tightened(directory)) {
@@ -91,7 +90,9 @@ final class DataDirectory {
     }
   }
 
-  /** False if this account may not change the rights: it is another's, as volumes often are. */
+  /**
+   * Removes the permissions of other accounts. Returns false if this account may not change the permissions, as is common on volumes that another account owns.
+   */
   private static boolean tightened(Path directory) throws IOException {
     if (OwnerOnly.rightsOfOthers(directory).isEmpty()) {
       return true;
@@ -100,11 +101,11 @@ final class DataDirectory {
     try {
       OwnerOnly.tighten(directory);
     } catch (IOException e) {
-      log.debug("{} keeps its rights {}", directory, before, e);
+      log.debug("cannot change the permissions of {}, which remain {}", directory, before, e);
       return false;
     }
     log.info(
-        "{}: rights {} changed to rwx------, only this account can read it", directory, before);
+        "{}: permissions {} changed to rwx------, only this account can read it", directory, before);
     return true;
   }
 }

@@ -12,24 +12,29 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * {@code <data-dir>/endpoints.json}: where a running server listens, for scripts and the command
- * line client. It appears when the server is ready, in one step, and goes when it stops gracefully.
+ * The file {@code <data-dir>/endpoints.json}, which lists the addresses of a running server for scripts and the command line client. The file is created atomically when the server is ready, and deleted on graceful shutdown.
  */
 final class EndpointsFile {
 
   static final String NAME = "endpoints.json";
 
-  /** Entry with the REST API's address, as {@code https://host:port} or {@code http://...}. */
+  /**
+   * The key of the REST API's address, written as {@code https://host:port} or {@code http://...}.
+   */
   static final String URL = "url";
 
-  /** Entry with the certificate of the REST API, where it has one: DER in Base64. */
+  /**
+   * The key of the REST API's certificate, if there is one, written as DER in Base64.
+   */
   static final String CERTIFICATE = "certificate";
 
   private static final JsonMapper JSON = new JsonMapper();
 
   private EndpointsFile() {}
 
-  /** Writes addresses by role, the process number and the version. */
+  /**
+   * Writes the addresses by role, the process id and the version.
+   */
   static void write(Path directory, Map<String, String> addresses, String version)
       throws IOException {
     Map<String, Object> content = new LinkedHashMap<>(addresses);
@@ -44,7 +49,9 @@ final class EndpointsFile {
         StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** False before the server is ready, and once it stops. */
+  /**
+   * Whether the file exists in the directory. False before the server is ready and after shutdown has begun.
+   */
   static boolean isIn(Path directory) {
     return Files.exists(directory.resolve(NAME));
   }
@@ -53,7 +60,9 @@ final class EndpointsFile {
     Files.deleteIfExists(directory.resolve(NAME));
   }
 
-  /** The live process that serves the directory, other than this one. */
+  /**
+   * Returns the id of another live process that serves the directory, if there is one.
+   */
   static OptionalLong owner(Path directory) {
     Path file = directory.resolve(NAME);
     if (!Files.isReadable(file)) {
@@ -67,7 +76,7 @@ final class EndpointsFile {
               && ProcessHandle.of(pid.longValue()).map(ProcessHandle::isAlive).orElse(false);
       return alive ? OptionalLong.of(pid.longValue()) : OptionalLong.empty();
     } catch (IOException | JacksonException e) {
-      return OptionalLong.empty(); // unreadable: nothing is known about an owner
+      return OptionalLong.empty(); // unreadable file: the owner is unknown
     }
   }
 }

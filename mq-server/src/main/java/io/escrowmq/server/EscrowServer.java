@@ -11,10 +11,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The process: {@code java -jar mq-server.jar [--key=value ...]} runs a server until SIGTERM,
- * {@code java -jar mq-server.jar cli ...} talks to one, and {@code java -jar mq-server.jar
- * rehearsal [--key=value ...]} runs one for the JVM's class cache, see {@link Rehearsal}. Exit code
- * 1 if the server did not start.
+ * The main class. {@code java -jar mq-server.jar [--key=value ...]} runs a server until SIGTERM, {@code java -jar mq-server.jar cli ...} runs the command line client, and {@code java -jar mq-server.jar rehearsal [--key=value ...]} runs a warm-up for the JVM's class cache (see {@link Rehearsal}). The exit code is 1 if the server did not start.
  */
 @SpringBootApplication(proxyBeanMethods = false)
 public class EscrowServer {
@@ -39,12 +36,14 @@ public class EscrowServer {
       }
       return 0;
     } catch (IOException e) {
-      System.err.println("The rehearsal failed: " + e.getMessage());
+      System.err.println("The warm-up failed: " + e.getMessage());
       return 1;
     }
   }
 
-  /** Runs the server until its context is closed; ends the process if it does not start. */
+  /**
+   * Starts the server, which runs until its context is closed. Exits the process if startup fails.
+   */
   public static ConfigurableApplicationContext run(Surroundings surroundings, String... args) {
     try {
       return application(surroundings).run(args);
@@ -55,7 +54,9 @@ public class EscrowServer {
     }
   }
 
-  /** The application with its failure reporting, for tests. */
+  /**
+   * Returns the application with its failure reporting, for tests.
+   */
   static SpringApplication application() {
     return application(Surroundings.ofMachine());
   }

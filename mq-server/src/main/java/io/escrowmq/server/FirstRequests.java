@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks this server what others will ask, before it says that it is ready: the first answers load
- * the classes that all answers need, which takes seconds on a busy machine.
+ * Sends typical requests to this server before it reports that it is ready. The first responses load the classes that all responses need, which takes seconds on a busy machine.
  */
 final class FirstRequests {
 
@@ -27,16 +26,17 @@ final class FirstRequests {
   /** RocketMQ's GET_ROUTEINFO_BY_TOPIC, the first request of every client. */
   static final int ROUTE = 105;
 
-  /** The topic that it asks about: new ones are made after it. */
+  /**
+   * The topic of the route request: the template for new topics.
+   */
   static final String TEMPLATE = "TBW102";
 
   private FirstRequests() {}
 
   /**
-   * Returns when the REST API has answered, however; the answers do not matter.
-   *
-   * @param host that it is bound to
-   * @param open false if it asks who its users are: then only for what everybody may know
+   * Sends requests to the REST API and waits for the responses, which are ignored.
+   * @param host the address to which the REST API is bound
+   * @param open false if authentication is required; then only the public health endpoint is requested
    */
   static void toRestApi(String host, int port, boolean open) {
     for (String path : open ? PATHS : List.of(HEALTH)) {
@@ -45,12 +45,14 @@ final class FirstRequests {
     }
   }
 
-  /** The same for the name server of the remoting protocol. */
+  /**
+   * Sends a route request to the name server of the remoting protocol and waits for the response.
+   */
   static void toNameServer(InetSocketAddress server) {
     try (OwnClient client = new OwnClient(server, PATIENCE_MS)) {
       var _ = client.ask(ROUTE, Map.of("topic", TEMPLATE), "");
     } catch (IOException e) {
-      log.debug("a first request to {} was not answered", server, e);
+      log.debug("a warm-up request to {} failed", server, e);
     }
   }
 
@@ -59,7 +61,7 @@ final class FirstRequests {
       socket.getOutputStream().write(request);
       socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
-      log.debug("a first request to {} was not answered", server, e);
+      log.debug("a warm-up request to {} failed", server, e);
     }
   }
 }

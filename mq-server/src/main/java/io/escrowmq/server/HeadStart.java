@@ -5,21 +5,23 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Messages before pages. When all members of a replicated store start at once, nobody is served
- * until they have elected their leaders. The web framework needs a third of a start's processor
- * time, so where processors are few it waits for that.
+ * Delays the start of the web framework in favor of messaging. When all members of a replicated store start at once, no client is served until they have elected their leaders. The web framework takes a third of the CPU time of a start, so on machines with few processors it waits for the elections.
  */
 final class HeadStart {
 
   private static final int FEW_PROCESSORS = 2;
   private static final long LOOK_MS = 50;
 
-  /** Five seconds: a member without a majority has to say so by its health, too. */
+  /**
+   * Limits the wait to five seconds, because a member without a majority must still report its health.
+   */
   static final int MOST_LOOKS = 100;
 
   private HeadStart() {}
 
-  /** Waits until the shards have brokers, here or elsewhere, but not for long. */
+  /**
+   * Waits for a limited time until every shard has a broker, on this server or another.
+   */
   static void await(int processors, BooleanSupplier served) {
     await(processors, served, () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MS)));
   }

@@ -13,15 +13,14 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * Whether the heap has room. What counts is what a garbage collection left: before one, a healthy
- * heap is full, too. Says so once in the log when it becomes short. Thread-safe.
+ * Reports whether the heap has enough free space. Usage is measured after garbage collection, because a healthy heap is also full before a collection. Logs one warning when usage crosses the threshold. Thread-safe.
  */
 final class HeapHealth implements HealthIndicator, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HeapHealth.class);
   private static final int PERCENT = 100;
   private static final String REMEDY =
-      "Give the server more memory (-Xmx), or see at /actuator/prometheus what grows.";
+      "Give the server more memory (-Xmx), or check /actuator/prometheus for metrics that" + " grow.";
 
   private final int mostPercent;
   private final NotificationListener listener;
@@ -37,7 +36,8 @@ final class HeapHealth implements HealthIndicator, AutoCloseable {
 
   @Override
   public Health health() {
-    // The pool's own answer stays as it was until the next collection, whatever the limit is now.
+    // The pool's own threshold flag does not change until the next collection, even if the limit
+    // has changed.
     boolean isShort =
         pools().stream().anyMatch(pool -> pool.getCollectionUsage().getUsed() >= limit(pool));
     return isShort
@@ -60,7 +60,9 @@ final class HeapHealth implements HealthIndicator, AutoCloseable {
     return Math.max(1, pool.getUsage().getMax() / PERCENT * mostPercent);
   }
 
-  /** Where what lives long ends up: with the usual collectors, one pool. */
+  /**
+   * Returns the pools that hold long-lived objects. The usual collectors have one.
+   */
   private static List<MemoryPoolMXBean> pools() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getType() == MemoryType.HEAP)

@@ -16,18 +16,21 @@ import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.stereotype.Component;
 
 /**
- * What other programs need to speak to the REST API: whether it has TLS, and the certificate by
- * which to know it, which hardly names a loopback address.
+ * Describes how other programs connect to the REST API: whether it uses TLS, and the certificate that identifies it. Local clients need the certificate because it rarely names a loopback address.
  */
 @Component
 public record HttpEndpoint(ServerProperties server, ObjectProvider<SslBundles> bundles) {
 
-  /** {@code http} or {@code https}. */
+  /**
+   * Returns {@code http} or {@code https}.
+   */
   public String scheme() {
     return Ssl.isEnabled(server.getSsl()) ? "https" : "http";
   }
 
-  /** What it shows, and whom it trusts; empty without TLS. */
+  /**
+   * Returns the REST API's key and trust material; empty without TLS.
+   */
   public Optional<SslBundle> tls() {
     @Nullable Ssl ssl = server.getSsl();
     return ssl != null && Ssl.isEnabled(ssl)
@@ -35,7 +38,9 @@ public record HttpEndpoint(ServerProperties server, ObjectProvider<SslBundles> b
         : Optional.empty();
   }
 
-  /** Entries of {@link EndpointsFile}; the address is host and port. */
+  /**
+   * Returns the REST API's entries for {@link EndpointsFile}. The address is {@code host:port}.
+   */
   Map<String, String> entries(String address) {
     Map<String, String> entries = new HashMap<>();
     entries.put(EndpointsFile.URL, scheme() + "://" + address);
@@ -46,7 +51,7 @@ public record HttpEndpoint(ServerProperties server, ObjectProvider<SslBundles> b
             byte[] encoded = certificate.getEncoded();
             entries.put(EndpointsFile.CERTIFICATE, Base64.getEncoder().encodeToString(encoded));
           } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("a certificate that is in use has a form", e);
+            throw new IllegalStateException("the certificate in use cannot be encoded", e);
           }
         });
     return entries;

@@ -17,9 +17,7 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Lets the warnings of the library that replicates into the log: they name the cause when a member
- * stands still. The library repeats them several times a second, for example while a member is
- * away; so each kind comes once in a while, and what the engine says itself does not come at all.
+ * Rate-limits the warnings of the replication library. They are logged because they name the cause when a member stalls. The library repeats them several times a second, for example while a member is down, so each kind is logged at most once per interval. Warnings that duplicate the engine's own log lines are dropped.
  */
 final class LibraryWarnings extends TurboFilter
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
@@ -27,10 +25,14 @@ final class LibraryWarnings extends TurboFilter
   private static final String LIBRARY = "com.alipay.";
   private static final long PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /** Kinds that are remembered; the library has some hundred. */
+  /**
+   * The maximum number of kinds of warnings that are tracked. The library has a few hundred.
+   */
   private static final int MOST_KINDS = 500;
 
-  /** Members that do not answer, and folders that are still empty. */
+  /**
+   * Warnings that are always dropped: about unreachable members, and about directories that are still empty.
+   */
   private static final List<String> CHATTER =
       List.of(
           "Fail to issue RPC to",
@@ -47,14 +49,18 @@ final class LibraryWarnings extends TurboFilter
 
   private final TimeSource clock;
 
-  /** When each kind was last let through, the oldest first. */
+  /**
+   * The time at which each kind of warning was last logged, oldest first.
+   */
   private final Map<String, Long> told = new LinkedHashMap<>();
 
   LibraryWarnings(TimeSource clock) {
     this.clock = clock;
   }
 
-  /** The log's settings are known by now. */
+  /**
+   * Installs the filter. Logging has been configured at this point.
+   */
   @Override
   public void initialize(ConfigurableApplicationContext context) {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logging) {

@@ -12,26 +12,36 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** {@code /actuator/health}: UP only while a message sent now would be accepted. */
+/**
+ * Configures {@code /actuator/health}, which is UP only while the server would accept a message.
+ */
 @Configuration(proxyBeanMethods = false)
 class NodeHealthConfiguration {
 
-  /** Part of the heap that may be in use after a collection; beyond, most time goes to the next. */
+  /**
+   * The percentage of the heap that may be in use after a collection. Above this level, the JVM spends most of its time collecting garbage.
+   */
   private static final int MOST_HEAP_PERCENT = 90;
 
-  /** The store: writable or not, why, and what to do. */
+  /**
+   * Reports whether the store is writable and, if not, the reason and the remedy.
+   */
   @Bean
   HealthIndicator storageHealthIndicator(NodeLifecycle lifecycle) {
     return () -> health(lifecycle, NodeHealthConfiguration::storage);
   }
 
-  /** The listeners, and the node as a whole. */
+  /**
+   * Reports the health of the listeners and of the node as a whole.
+   */
   @Bean
   HealthIndicator nodeHealthIndicator(NodeLifecycle lifecycle) {
     return () -> health(lifecycle, NodeHealthConfiguration::node);
   }
 
-  /** Certificates that end soon, or that cannot be used. The server goes on, so it stays UP. */
+  /**
+   * Reports certificates that expire soon or cannot be used. The status stays UP, because the server keeps running.
+   */
   @Bean
   HealthIndicator certificatesHealthIndicator(CertificateWatch certificates) {
     return () ->

@@ -14,9 +14,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
 /**
- * Waits for the node once the HTTP listener is there, and stops it before that goes: while the node
- * recovers its log or finishes what it accepted, health answers DOWN with the reason instead of not
- * at all. Thread-safe.
+ * Waits for the node after the HTTP listener has started, and stops the node before the listener stops. The health endpoint can therefore report DOWN with a reason while the node recovers its log or finishes accepted work. Thread-safe.
  */
 @Component
 public final class NodeLifecycle implements SmartLifecycle {
@@ -31,15 +29,16 @@ public final class NodeLifecycle implements SmartLifecycle {
     this.start = start;
   }
 
-  /** The node while it is running. */
+  /**
+   * Returns the node while it is running.
+   */
   public Optional<RunningServer> node() {
     return Optional.ofNullable(node);
   }
 
   /**
-   * The node while it is running.
-   *
-   * @throws BrokerException with {@link ErrorCode#NOT_SERVING} before and after
+   * Returns the running node.
+   * @throws BrokerException with {@link ErrorCode#NOT_SERVING} if the node has not started yet or has stopped
    */
   public RunningServer require() {
     return node()
@@ -47,14 +46,18 @@ public final class NodeLifecycle implements SmartLifecycle {
             new BrokerException(ErrorCode.NOT_SERVING, absence(), "Try again when it is ready."));
   }
 
-  /** The brokers that a server has now. */
+  /**
+   * Returns the brokers that currently run on the server.
+   */
   public static List<BrokerServices> brokers(RunningServer server) {
     return server instanceof EscrowCluster cluster
         ? cluster.brokers().stream().flatMap(it -> cluster.brokerHere(it).stream()).toList()
         : List.of(server.door());
   }
 
-  /** Why there is no node. */
+  /**
+   * Returns the reason why no node is running.
+   */
   String absence() {
     return stopped ? "the server has stopped" : "the server is starting";
   }

@@ -22,9 +22,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Starts the node beside the framework, as soon as the settings are known: recovery of the log and
- * the framework's own start do not wait for each other, but for a {@link HeadStart}. If the
- * framework fails, the node is closed again.
+ * Starts the node in parallel with the framework, as soon as the settings are known. Log recovery and framework startup do not wait for each other, except for the {@link HeadStart}. If the framework fails to start, the node is closed again.
  */
 final class NodeStart
     implements ApplicationContextInitializer<ConfigurableApplicationContext>,
@@ -32,7 +30,9 @@ final class NodeStart
 
   private static final Logger log = LoggerFactory.getLogger(NodeStart.class);
 
-  /** One a second; the JVM itself asks again every ten seconds. */
+  /**
+   * The maximum number of name lookups, one per second. The JVM caches a failed lookup for ten seconds.
+   */
   private static final int NAME_LOOKS = 30;
 
   private final Surroundings surroundings;
@@ -55,7 +55,9 @@ final class NodeStart
     }
   }
 
-  /** True as well if the node has failed, or has nobody to elect. */
+  /**
+   * Whether every shard is served. Also true if the node failed to start or has no replicas that need an election.
+   */
   private boolean isElected() {
     return switch (node.state()) {
       case RUNNING -> false;
@@ -68,7 +70,9 @@ final class NodeStart
     };
   }
 
-  /** Waits for the node; throws what kept it from starting. */
+  /**
+   * Waits for the node to start, and rethrows the failure if it did not.
+   */
   RunningServer await() {
     try {
       return node.join();
@@ -80,7 +84,7 @@ final class NodeStart
   @Override
   public void onApplicationEvent(ApplicationFailedEvent event) {
     if (begun) {
-      // The failure may be the node's own; then there is nothing to close.
+      // If the node itself failed, there is nothing to close.
       node.handle(
               (started, failure) -> {
                 if (started != null) {
@@ -100,7 +104,9 @@ final class NodeStart
             NodeSettingsFactory.from(settings), NodeSettingsFactory.cluster(settings));
   }
 
-  /** After a power cut the name service may be back later than this server. */
+  /**
+   * Waits until the host name resolves. After a power failure, the name service may start later than this server.
+   */
   private static void awaitName(String host) {
     for (int look = 0; look < NAME_LOOKS && isUnknown(host); look++) {
       if (look == 0) {
@@ -130,7 +136,7 @@ final class NodeStart
       awaitName(settings.effectiveAdvertisedAddress());
       Thread _ = Thread.ofVirtual().name("host-names").start(() -> lookAtNames(settings));
       node.complete(run(settings));
-    } catch (Throwable e) { // top of a thread: whoever waits gets it
+    } catch (Throwable e) { // top of the thread: the failure is passed to the waiting caller
       node.completeExceptionally(e);
     }
   }

@@ -13,26 +13,31 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A connection to this server as clients have it, with the frames of RocketMQ's remoting protocol
- * and headers in JSON. One thread at a time.
+ * A minimal client that connects to this server with RocketMQ's remoting protocol and JSON headers. Not thread-safe.
  */
 final class OwnClient implements AutoCloseable {
 
   private static final int TOLD_LENGTH = 0xFF_FFFF;
 
-  /** In the flag of a header. */
+  /**
+   * The bit of a header's flag that marks a response.
+   */
   private static final int RESPONSE = 1;
 
   private final JsonMapper json = new JsonMapper();
   private final Socket socket;
   private int asked;
 
-  /** The patience is for the connection, and for each answer. */
+  /**
+   * Connects to the server. The timeout applies to connecting and to each response.
+   */
   OwnClient(InetSocketAddress server, int patienceMs) throws IOException {
     socket = connect(server, patienceMs);
   }
 
-  /** A connection to a port of this server, wherever it is bound to. */
+  /**
+   * Connects to a port of this server, through the loopback address if the port is bound to the wildcard address.
+   */
   static Socket connect(InetSocketAddress server, int patienceMs) throws IOException {
     InetAddress bound = server.getAddress();
     boolean everywhere = bound == null || bound.isAnyLocalAddress();
@@ -49,10 +54,9 @@ final class OwnClient implements AutoCloseable {
   }
 
   /**
-   * Sends a request and waits for its answer.
-   *
-   * @return the answer's header fields
-   * @throws IOException if it is refused
+   * Sends a request and waits for the response.
+   * @return the header fields of the response
+   * @throws IOException if the request is rejected
    */
   JsonNode ask(int code, Map<String, String> fields, String body) throws IOException {
     asked++;
@@ -78,7 +82,7 @@ final class OwnClient implements AutoCloseable {
 
     JsonNode answer = read();
     while ((answer.path("flag").asInt() & RESPONSE) == 0) {
-      // The server asks or tells something of its own.
+      // Skips a request or notification that the server initiated.
       answer = read();
     }
     if (answer.path("code").asInt() != 0) {
@@ -91,7 +95,8 @@ final class OwnClient implements AutoCloseable {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     byte[] frame = new byte[in.readInt()];
     in.readFully(frame);
-    // Above the length is how the header is written: in JSON, as it was asked.
+    // The byte above the length holds the header's serialization type, which is JSON as in the
+    // request.
     int length = ByteBuffer.wrap(frame).getInt() & TOLD_LENGTH;
     return json.readTree(frame, Integer.BYTES, length);
   }

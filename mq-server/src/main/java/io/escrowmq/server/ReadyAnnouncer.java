@@ -21,7 +21,9 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/** Says once that the server is ready and where, to people (one line) and programs (a file). */
+/**
+ * Announces once that the server is ready, with its addresses: in one line of output for operators and in a file for programs.
+ */
 @Component
 record ReadyAnnouncer(
     EscrowSettings settings,
@@ -37,7 +39,9 @@ record ReadyAnnouncer(
     lifecycle.node().ifPresent(this::announce);
   }
 
-  /** Before the node drains, so that nobody new is sent here. */
+  /**
+   * Removes the endpoints file before the node drains, so that no new clients are directed to this server.
+   */
   @EventListener
   void stopping(ContextClosedEvent event) {
     if (!lifecycle.isRunning()) {
@@ -50,7 +54,9 @@ record ReadyAnnouncer(
     }
   }
 
-  /** Programs on this machine know the REST API by its certificate. */
+  /**
+   * Rewrites the endpoints file, because local programs identify the REST API by its certificate.
+   */
   @EventListener
   void renewed(CertificateRenewed event) {
     if (EndpointsFile.isIn(settings.dataDir())) {
@@ -89,14 +95,16 @@ record ReadyAnnouncer(
         sinceStartMs() / 1000.0);
   }
 
-  /** None that would be refused, for want of TLS or of a user: refusals are logged and counted. */
+  /**
+   * Sends the warm-up requests, except those that would be rejected for lack of TLS or credentials, because rejections are logged and counted.
+   */
   private void sendFirstRequests(RunningServer node) {
     boolean open = !settings.security().enabled();
     if (http.tls().isEmpty()) {
       FirstRequests.toRestApi(addresses.httpHost(), addresses.httpPort(), open);
     }
     @Nullable InetSocketAddress nameServer = node.endpoints().get("nameServer");
-    // The request is one of the remoting protocol.
+    // The name server request uses the remoting protocol.
     Map<String, String> remoting = settings.protocols().getOrDefault("remoting", Map.of());
     boolean plain = !"enforced".equals(remoting.get("tls"));
     if (nameServer != null && plain && open) {
@@ -104,7 +112,9 @@ record ReadyAnnouncer(
     }
   }
 
-  /** The process may have been a shell before, which built the server. */
+  /**
+   * Returns the time since the JVM started. The process may be older: it may have begun as a shell that built the server.
+   */
   private static long sinceStartMs() {
     return TimeSource.system().nowMs() - ManagementFactory.getRuntimeMXBean().getStartTime();
   }

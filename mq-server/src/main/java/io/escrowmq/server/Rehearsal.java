@@ -16,9 +16,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What applications have a server do, once: a JVM that writes its class cache meanwhile (JEP 483)
- * puts the ways of their first messages into it, not only the start. Messages stay behind, so the
- * store has to be one that is thrown away.
+ * Sends the typical requests of applications to a server once. A JVM that is recording its class cache (JEP 483) then includes the code paths of the first messages, not only those of startup. The messages remain in the store, so the store must be a throwaway one.
  */
 public final class Rehearsal {
 
@@ -59,9 +57,7 @@ public final class Rehearsal {
   }
 
   /**
-   * The arguments for a server of a replicated store, alone on this machine: its members load more
-   * than a thousand classes that others do without, and when all start at once, nobody is served
-   * until they have.
+   * Returns the arguments for a single-member replicated store on this machine. Members of a replicated store load more than a thousand additional classes, and when all members start at once, no client is served until those are loaded.
    */
   static String[] replicated(String... args) throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -76,10 +72,9 @@ public final class Rehearsal {
   }
 
   /**
-   * Goes through everything.
-   *
-   * @param node on a store that is thrown away, without TLS and users
-   * @throws IOException if something is refused
+   * Sends all warm-up requests.
+   * @param node a server with a throwaway store, without TLS and authentication
+   * @throws IOException if a request is rejected
    */
   public static void on(RunningServer node) throws IOException {
     try (OwnClient names = new OwnClient(address(node, "nameServer"), PATIENCE_MS);
@@ -98,7 +93,9 @@ public final class Rehearsal {
     }
   }
 
-  /** Where there are shards, this server has to be elected first. */
+  /**
+   * Waits for the address of a broker. With shards, this server must first be elected leader.
+   */
   private static InetSocketAddress broker(RunningServer node) throws IOException {
     for (long leftNs = TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS); leftNs > 0; leftNs -= LOOK_NS) {
       Map<String, InetSocketAddress> endpoints = node.endpoints();
@@ -109,7 +106,7 @@ public final class Rehearsal {
       }
       LockSupport.parkNanos(LOOK_NS);
     }
-    throw new IOException("no shard was served in time");
+    throw new IOException("timed out waiting for a shard to be served");
   }
 
   private static InetSocketAddress address(RunningServer node, String role) {
@@ -136,7 +133,9 @@ public final class Rehearsal {
         "");
   }
 
-  /** As official producers have transactions. */
+  /**
+   * Runs a transaction in the way of the official producers: a half message, then END.
+   */
   private void halfMessage() throws IOException {
     JsonNode sent =
         send(
@@ -180,7 +179,7 @@ public final class Rehearsal {
             "queueId", sent.path("queueId").asString(),
             "queueOffset", sent.path("queueOffset").asString(),
             "maxMsgNums", "32",
-            "sysFlag", "4", // the subscription is said here
+            "sysFlag", "4", // the request carries the subscription
             "commitOffset", "0",
             "suspendTimeoutMillis", "0",
             "subscription", "*",

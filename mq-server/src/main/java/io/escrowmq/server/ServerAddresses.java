@@ -11,7 +11,9 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/** Where this server listens. Thread-safe. */
+/**
+ * The addresses on which this server listens. Thread-safe.
+ */
 @Component
 public final class ServerAddresses {
 
@@ -23,7 +25,9 @@ public final class ServerAddresses {
   private final String managementHost;
   private volatile int httpPort;
 
-  /** Zero where health and metrics have no port of their own. */
+  /**
+   * Zero if health and metrics have no separate port.
+   */
   private volatile int managementPort;
 
   ServerAddresses(
@@ -54,14 +58,15 @@ public final class ServerAddresses {
     return httpPort;
   }
 
-  /** Whether this is the port that health and metrics have for themselves. */
+  /**
+   * Whether the port is the separate port for health and metrics.
+   */
   public boolean isManagement(int port) {
     return managementPort != 0 && port == managementPort;
   }
 
   /**
-   * Every listening address as {@code host:port} by role, the REST API as {@code http}, health and
-   * metrics as {@code management} where they have their own.
+   * Returns every listening address as {@code host:port} by role. The REST API has the role {@code http}; health and metrics have the role {@code management} if they have a separate port.
    */
   public Map<String, String> of(RunningServer node) {
     Map<String, String> addresses = new LinkedHashMap<>();
@@ -73,13 +78,15 @@ public final class ServerAddresses {
     return addresses;
   }
 
-  /** Where other servers reach the REST API. */
+  /**
+   * Returns the address at which other servers reach the REST API.
+   */
   String advertisedHttp() {
     return hostText(advertisedHost) + ":" + httpPort;
   }
 
   private String text(InetSocketAddress address) {
-    // A wildcard is written as the operator wrote it, not as the platform spells it.
+    // A wildcard address is shown as the operator configured it, not in the platform's notation.
     boolean wildcard = address.getAddress() != null && address.getAddress().isAnyLocalAddress();
     return hostText(wildcard ? bindHost : address.getHostString()) + ":" + address.getPort();
   }

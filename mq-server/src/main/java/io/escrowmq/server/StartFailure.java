@@ -15,13 +15,15 @@ import org.springframework.context.ApplicationContextException;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Turns a failed start into one clear error: what, where, why, do this. No stack trace if expected.
+ * Formats a startup failure as one clear error with the problem, its location, the cause and the remedy. Expected failures have no stack trace.
  */
 final class StartFailure {
 
   private StartFailure() {}
 
-  /** Prints the error to standard error; an unexpected one with its stack trace. */
+  /**
+   * Prints the error to standard error, with the stack trace if the error is unexpected.
+   */
   static void print(Throwable failure) {
     System.err.println(text(failure));
     if (expected(failure) == null) {
@@ -30,7 +32,9 @@ final class StartFailure {
     System.err.flush();
   }
 
-  /** The error in words; several if there are more. */
+  /**
+   * Returns the text of the error, which lists all problems if there are several.
+   */
   static String text(Throwable failure) {
     @Nullable NodeStartException expected = expected(failure);
     return expected == null
@@ -76,7 +80,7 @@ final class StartFailure {
   }
 
   /**
-   * The framework says in the cause what is wrong with its settings, mostly with a file for TLS.
+   * Recognizes a failure of the REST API to start. The framework's cause names the invalid setting, usually a TLS file.
    */
   private static @Nullable NodeStartException restApi(Throwable failure) {
     @Nullable Throwable cause = failure.getCause();
@@ -87,7 +91,7 @@ final class StartFailure {
             "The REST API does not start",
             "settings that begin with server.",
             Objects.requireNonNullElse(cause.getMessage(), cause.toString()),
-            "Correct the setting that this is about, for example server.ssl.certificate.",
+            "Correct the affected setting, for example server.ssl.certificate.",
             failure)
         : null;
   }

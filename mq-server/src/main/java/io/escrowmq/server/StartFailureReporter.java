@@ -7,13 +7,12 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * Keeps the framework from writing its own report of a failed start: {@link EscrowServer#main}
- * prints ours. The failure itself still reaches the caller.
+ * Suppresses the framework's own report of a failed start, because {@link EscrowServer#main} prints one. The failure itself still reaches the caller.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class StartFailureReporter implements SpringBootExceptionReporter {
 
-  @SuppressWarnings("UnusedVariable") // the signature the framework looks for
+  @SuppressWarnings("UnusedVariable") // the framework requires this signature
   StartFailureReporter(@Nullable ConfigurableApplicationContext context) {}
 
   @Override

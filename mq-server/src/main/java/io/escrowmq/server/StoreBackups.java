@@ -11,7 +11,9 @@ import java.util.Optional;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
-/** The backups of this server's store. Ends one that is being made before the store closes. */
+/**
+ * Manages the backups of this server's store. A running backup is stopped before the store closes.
+ */
 @Component
 public final class StoreBackups implements SmartLifecycle {
 
@@ -24,7 +26,9 @@ public final class StoreBackups implements SmartLifecycle {
     this.backups = new Backups(settings.backupDirectory(), StorageContext.system());
   }
 
-  /** Begins a backup; empty if servers share a database, which has its own means for that. */
+  /**
+   * Starts a backup. Returns empty if the servers share a database, which has its own backup tools.
+   */
   public Optional<BackupState> begin(Optional<String> to, boolean verify) {
     RunningServer server = lifecycle.require();
     return server instanceof EscrowCluster && server.snapshots().isEmpty()
@@ -32,7 +36,9 @@ public final class StoreBackups implements SmartLifecycle {
         : Optional.of(backups.begin(server, to, verify));
   }
 
-  /** A backup that was begun, or that is there. */
+  /**
+   * Finds a running or existing backup by its id.
+   */
   public Optional<BackupState> find(String id) throws IOException {
     return backups.find(id);
   }

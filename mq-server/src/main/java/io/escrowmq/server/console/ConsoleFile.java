@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 
-/** A file of the console, ready to be sent, also compressed. */
+/**
+ * A static file of the console, in plain and gzip-compressed form.
+ */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ConsoleFile(String type, byte[] content, byte[] zipped) {
 
@@ -27,7 +29,9 @@ record ConsoleFile(String type, byte[] content, byte[] zipped) {
         TYPES.getOrDefault(ending, "text/plain;charset=utf-8"), content, zipped.toByteArray());
   }
 
-  /** Not a copy: only to be read. */
+  /**
+   * Returns the content without copying it. The caller must not modify the array.
+   */
   byte[] content(boolean compressed) {
     return compressed ? zipped : content;
   }

@@ -14,9 +14,7 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
 /**
- * All files of the console, in memory: a few hundred kilobytes. Only what is listed here can be
- * asked for. The page itself names the others below a folder that is called after their content, so
- * that a browser can keep them for good.
+ * All files of the console, held in memory (a few hundred kilobytes). Only the files listed here can be requested. The index page refers to the other files under a folder that is named after a hash of their content, so that browsers can cache them indefinitely.
  */
 record ConsoleFiles(String version, Map<String, ConsoleFile> files) {
 
@@ -25,7 +23,9 @@ record ConsoleFiles(String version, Map<String, ConsoleFile> files) {
   private static final String VERSION_IN_PAGE = "@version@";
   private static final int VERSION_LENGTH = 12;
 
-  /** What the class path has; nothing on a server that is delivered without the console. */
+  /**
+   * Reads the files from the class path. There are none if the server is distributed without the console.
+   */
   static ConsoleFiles read() throws IOException {
     SortedMap<String, byte[]> contents = new TreeMap<>();
     for (Resource resource :
@@ -45,14 +45,15 @@ record ConsoleFiles(String version, Map<String, ConsoleFile> files) {
     return new ConsoleFiles(version, Map.copyOf(files));
   }
 
-  /** The page that loads everything else. */
+  /**
+   * Returns the index page, which loads all other files.
+   */
   Optional<ConsoleFile> page() {
     return Optional.ofNullable(files.get(PAGE));
   }
 
   /**
-   * A file by its path, {@code version/name}; none if it is of another version, which a browser
-   * must not keep under this one's name.
+   * Returns the file with the path {@code version/name}. Returns empty for another version, so that a browser never caches a file under the wrong version.
    */
   Optional<ConsoleFile> file(String path) {
     return path.startsWith(version + "/")
@@ -77,7 +78,7 @@ record ConsoleFiles(String version, Map<String, ConsoleFile> files) {
       });
       return HexFormat.of().formatHex(digest.digest()).substring(0, VERSION_LENGTH);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available, although every Java platform must provide it", e);
     }
   }
 }

@@ -15,9 +15,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Answers {@code /console/} and leads {@code /} there, before anybody is asked who he is: the files
- * are the same for everybody and hold no data. Whatever is not of the console goes on to the REST
- * API.
+ * Serves {@code /console/} and redirects {@code /} to it, before authentication: the files are the same for all users and contain no data. All other requests are passed on to the REST API.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 5)
@@ -27,7 +25,9 @@ final class ConsoleFilter extends OncePerRequestFilter {
   private static final String API = "/api/";
   private static final String FOR_GOOD = "public, max-age=31536000, immutable";
 
-  /** Nothing from elsewhere, no script within a page, no text that becomes markup, no frame. */
+  /**
+   * Forbids resources from other origins, inline scripts, the conversion of text to markup, and framing.
+   */
   private static final String POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none';"
           + " object-src 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
@@ -54,7 +54,7 @@ final class ConsoleFilter extends OncePerRequestFilter {
       response.setStatus(HttpServletResponse.SC_FOUND);
     } else if (!path.startsWith(HOME)) {
       if (path.startsWith(API)) {
-        // Answers have messages in them: not for the disk of whoever looks at them.
+        // Responses contain messages, which must not be cached on the user's disk.
         response.setHeader(HttpHeaders.CACHE_CONTROL, "no-store");
         response.setHeader("X-Content-Type-Options", "nosniff");
       }
@@ -99,7 +99,9 @@ final class ConsoleFilter extends OncePerRequestFilter {
     }
   }
 
-  /** Read when the first browser comes: two that come at once read twice. */
+  /**
+   * Loads the files on the first request. Concurrent first requests may each load them.
+   */
   private ConsoleFiles files() throws IOException {
     ConsoleFiles known = files;
     if (known == null) {

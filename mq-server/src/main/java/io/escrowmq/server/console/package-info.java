@@ -1,6 +1,5 @@
 /**
- * Serves the console: pages for people, which are files of the module {@code console} and a client
- * of the REST API like any other. Start with {@link io.escrowmq.server.console.ConsoleFilter}.
+ * Serves the web console, whose static files come from the module {@code console}. The console is an ordinary client of the REST API. Start with {@link io.escrowmq.server.console.ConsoleFilter}.
  */
 @NullMarked
 package io.escrowmq.server.console;

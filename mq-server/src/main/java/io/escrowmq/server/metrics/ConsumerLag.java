@@ -8,15 +8,15 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.Map;
 
 /**
- * How many messages each consumer group is behind in each topic, with RocketMQ's labels; which of
- * that nobody wants any more; the dead letters that wait for somebody; and clients that take each
- * other for themselves.
+ * Collects the metrics of consumer groups: the lag of each group in each topic, with RocketMQ's labels; whether that lag is abandoned; the dead letters that have not been resent; and client ids that several clients share.
  */
 final class ConsumerLag {
 
   private static final String GROUP = "consumer_group";
 
-  /** Whether a lag is abandoned takes a look at messages: only the largest are worth it. */
+  /**
+   * The maximum number of lags, largest first, that are checked for abandonment. The check has to read messages.
+   */
   private static final int MOST_LOOKED_AT = 200;
 
   private static final String BEHIND = "escrowmq_consumer_lag_messages";
@@ -36,7 +36,7 @@ final class ConsumerLag {
     for (String group : GroupLags.names(broker)) {
       int shared = broker.groups().sharedClientIds(group).size();
       if (shared > 0) {
-        // Clients are known to every broker.
+        // Every broker knows the same clients, so the counts are not added up.
         gauges.max("escrowmq_consumer_shared_client_ids", Labels.of(GROUP, group), shared);
       }
     }

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A histogram of times in seconds. The node gives its buckets as figures of their own. */
+/**
+ * A histogram of durations in seconds, assembled from the node's statistics, which have one value for each bucket.
+ */
 final class FigureHistogram {
 
   private final Kind kind;
@@ -29,7 +31,7 @@ final class FigureHistogram {
         "escrowmq_broker_acknowledge_",
         "us",
         1_000_000,
-        "Time from a message's arrival until it was stored and its sender told.");
+        "Time from a message's arrival until it was stored and acknowledged to its sender.");
 
     private final String name;
     private final String figures;
@@ -44,7 +46,9 @@ final class FigureHistogram {
     }
   }
 
-  /** A histogram; what it is made of is removed from the values. */
+  /**
+   * Builds the histogram, and removes its buckets and its sum from the given values.
+   */
   static FigureHistogram takenFrom(Map<String, Long> values, Kind kind) {
     FigureHistogram histogram = new FigureHistogram(kind);
     values.entrySet().removeIf(value -> histogram.take(value.getKey(), value.getValue()));

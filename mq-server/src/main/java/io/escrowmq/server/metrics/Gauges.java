@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Gauges with a value for each thing of a kind, by their names; one whose name ends in {@code
- * _total} is told as a counter. Not thread-safe.
+ * Collects labeled gauges by name. A gauge whose name ends in {@code _total} is exported as a counter. Not thread-safe.
  */
 final class Gauges {
 
-  /** Most series; a monitoring system suffers from more. */
+  /**
+   * The maximum number of series of one metric. More would overload a monitoring system.
+   */
   private static final int MAX_SERIES = 10_000;
 
   private static final String COUNTER_SUFFIX = "_total";
@@ -28,7 +29,9 @@ final class Gauges {
     return gauges.computeIfAbsent(name, _ -> new TreeMap<>());
   }
 
-  /** What is told twice adds up. */
+  /**
+   * Adds the value to the series. Values with the same name and labels are summed.
+   */
   void add(String name, Labels labels, long value) {
     series(name).merge(labels, value, Long::sum);
   }
@@ -37,7 +40,9 @@ final class Gauges {
     series(name).merge(labels, value, Math::max);
   }
 
-  /** One value for the whole server. */
+  /**
+   * Records a value without labels, for the whole server.
+   */
   void max(String name, long value) {
     max(name, Labels.EMPTY, value);
   }
@@ -46,7 +51,9 @@ final class Gauges {
     return series(name).values().stream().mapToLong(Long::longValue).max().orElse(0);
   }
 
-  /** The same under another name. */
+  /**
+   * Exports the same series under a second name.
+   */
   void copy(String name, String otherName) {
     gauges.put(otherName, series(name));
   }

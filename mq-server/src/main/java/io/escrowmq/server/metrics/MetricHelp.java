@@ -9,7 +9,9 @@ import java.util.Objects;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
-/** What the metrics mean, in a sentence each, and other names: {@code metrics.properties}. */
+/**
+ * Provides the help text of each metric, and its RocketMQ name, from {@code metrics.properties}.
+ */
 final class MetricHelp {
 
   private static final String FILE = "/metrics.properties";
@@ -28,12 +30,16 @@ final class MetricHelp {
     }
   }
 
-  /** The name that Apache RocketMQ gives to a figure of this meaning; null if it has none. */
+  /**
+   * Returns Apache RocketMQ's name for the equivalent metric, or null if there is none.
+   */
   @Nullable String rocketmq(String statistic) {
     return texts.getProperty("rocketmq." + statistic);
   }
 
-  /** For {@code escrowmq_broker_topics} for example; empty text if there is none. */
+  /**
+   * Returns the help text of a metric such as {@code escrowmq_broker_topics}, or an empty string if there is none.
+   */
   String of(String metric) {
     if (!metric.startsWith(PREFIX)) {
       return texts.getProperty(

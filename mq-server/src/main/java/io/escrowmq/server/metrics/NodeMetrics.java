@@ -23,9 +23,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code /actuator/prometheus}: every statistic of the node as {@code escrowmq_*}, and under the
- * name that Apache RocketMQ 5.x gives to the same figure where there is one, so that existing
- * dashboards go on working. The node is asked once per scrape.
+ * Provides {@code /actuator/prometheus}. Every statistic of the node is exported as {@code escrowmq_*}, and also under the name of the equivalent Apache RocketMQ 5.x metric if there is one, so that existing dashboards keep working. The node is queried once per scrape.
  */
 @Component
 final class NodeMetrics implements MultiCollector {
@@ -79,10 +77,12 @@ final class NodeMetrics implements MultiCollector {
     return snapshots.build();
   }
 
-  /** What the brokers of this server know of single groups; nothing while a store is silent. */
+  /**
+   * Returns the per-group metrics of this server's brokers; none while a store is unavailable.
+   */
   private Gauges groups(RunningServer node) {
     Gauges gauges = new Gauges();
-    gauges.max("escrowmq_consumer_lag_max_messages", 0); // an alert asks for it everywhere
+    gauges.max("escrowmq_consumer_lag_max_messages", 0); // always present, because an alert queries it on every server
     long nowMs = time.nowMs();
     try {
       for (BrokerServices broker : NodeLifecycle.brokers(node)) {
@@ -92,7 +92,7 @@ final class NodeMetrics implements MultiCollector {
       }
       return gauges;
     } catch (BrokerException e) {
-      log.debug("no figures of single groups among the metrics", e);
+      log.debug("per-group metrics are omitted from this scrape", e);
       return new Gauges();
     }
   }

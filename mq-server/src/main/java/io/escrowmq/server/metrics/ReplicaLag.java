@@ -8,15 +8,14 @@ import io.escrowmq.spi.storage.ShardReplicas.Role;
 import io.prometheus.metrics.model.snapshots.Labels;
 
 /**
- * How far the other members are behind in the shards that this server leads, so that each is told
- * once in a cluster.
+ * Collects the lag of the other members in the shards that this server leads, so that each lag is reported only once in a cluster.
  */
 final class ReplicaLag {
 
   private ReplicaLag() {}
 
   static void add(RunningServer node, Gauges gauges) {
-    // The largest is always there, so that an alert can ask for it everywhere.
+    // The maximum is always present, so that an alert can query it on every server.
     gauges.max("escrowmq_replica_lag_max_ms", 0);
     if (node instanceof EscrowCluster cluster) {
       for (ShardReplicas shard : cluster.replicas()) {
@@ -29,7 +28,9 @@ final class ReplicaLag {
     }
   }
 
-  /** What is not known is less than 0. */
+  /**
+   * Adds the lag of one replica. Negative values mean unknown and are skipped.
+   */
   private static void add(int shard, Replica copy, Gauges gauges) {
     Labels labels = Labels.of("shard", Integer.toString(shard), "member", copy.member());
     if (copy.behindMs() >= 0) {

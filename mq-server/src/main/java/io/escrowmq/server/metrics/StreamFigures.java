@@ -8,9 +8,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.Objects;
 
 /**
- * The figures of each stream application on each broker. With the broker's name as a label, a
- * counter does not jump when a shard moves to another server. Tasks have no series: an application
- * may have a thousand.
+ * Collects the metrics of each stream application on each broker. The broker's name is a label, so that a counter does not jump when a shard moves to another server. There are no per-task series, because an application may have a thousand tasks.
  */
 final class StreamFigures {
 

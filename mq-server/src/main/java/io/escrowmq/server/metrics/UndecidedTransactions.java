@@ -6,7 +6,9 @@ import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.Locale;
 
-/** Undecided transactions of each producer group. */
+/**
+ * Collects the metrics of each producer group's undecided transactions.
+ */
 final class UndecidedTransactions {
 
   private static final String GROUP = "producer_group";

@@ -11,22 +11,23 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Dead letters of a consumer group that wait for somebody: those that were sent again do not.
- *
- * @param all of any age
- * @param lately those of the last 24 hours
- * @param sinceMs when the oldest of these died, milliseconds since the epoch
+ * The number of a consumer group's dead letters that have not been resent.
+ * @param all the count regardless of age
+ * @param lately the count for the last 24 hours
+ * @param sinceMs when the oldest dead letter of the last 24 hours was stored, in milliseconds since the epoch
  */
 public record DeadLetterCount(String group, long all, long lately, long sinceMs) {
 
   private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
-  /** Of each group that has any. Blocks. */
+  /**
+   * Returns the count of each group that has dead letters. Blocks.
+   */
   public static List<DeadLetterCount> of(BrokerServices broker, long nowMs) {
     DeadLetterDesk desk = broker.operations().messageDesk().deadLetters();
     return broker.topics().list().stream()
         .filter(topic -> TopicNames.isDeadLetter(topic.name()))
-        // What is left of a deleted group concerns nobody, and cannot be sent again.
+        // Dead letters of a deleted group are ignored, because they cannot be resent.
         .filter(topic ->
             broker.operations().groups().find(TopicNames.groupOf(topic.name())).isPresent())
         .map(topic -> of(broker, desk, topic, nowMs))

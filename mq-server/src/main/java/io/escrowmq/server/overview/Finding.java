@@ -6,13 +6,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that somebody should know.
- *
- * @param count how many transactions, messages or clients it is about
- * @param subject the group that it is about, where it is about one
- * @param since since when it has been so, as far as that is known
- * @param text all of it in one sentence
- * @param page the page of the console with the details
+ * A condition that an operator should know about.
+ * @param count the number of affected transactions, messages or clients
+ * @param subject the affected group or other subject, if there is one
+ * @param since when the condition began, if known
+ * @param text a one-sentence description
+ * @param page the console page with the details
  * @param command the command that shows the details
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -31,73 +30,131 @@ public record Finding(
     command = OwnCommand.in(command);
   }
 
-  /** How urgent it is. */
+  /**
+   * The urgency of a finding.
+   */
   public enum Severity {
-    /** Somebody has to do something. */
+    /**
+     * An operator must act.
+     */
     ACT,
-    /** It may pass by itself. */
+    /**
+     * The condition may resolve by itself.
+     */
     LOOK
   }
 
-  /** What it is. */
+  /**
+   * The kind of a finding.
+   */
   public enum Code {
-    /** No message is accepted. */
+    /**
+     * The server accepts no messages.
+     */
     NOT_ACCEPTING(Severity.ACT),
-    /** Messages are accepted, but the store asks for attention. */
+    /**
+     * Messages are accepted, but the store is degraded.
+     */
     STORE_DEGRADED(Severity.ACT),
-    /** A port's certificate ends soon, or a changed one cannot be used. */
+    /**
+     * A port's certificate expires soon, or a changed certificate cannot be used.
+     */
     CERTIFICATE(Severity.ACT),
-    /** Nobody is asked about transactions any more. */
+    /**
+     * Transactions are parked: they get no more check-backs.
+     */
     TRANSACTIONS_PARKED(Severity.ACT),
-    /** Decisions by hand wait for a second operator. */
+    /**
+     * Manual decisions wait for a second operator.
+     */
     DECISIONS_PROPOSED(Severity.ACT),
-    /** Transactions are open and no producer of their group is there to ask. */
+    /**
+     * Transactions are open, and no producer of their group is connected to answer check-backs.
+     */
     TRANSACTIONS_WITHOUT_PRODUCER(Severity.LOOK),
-    /** Steps of sagas are no longer sent. */
+    /**
+     * Sagas are parked: their steps are no longer sent.
+     */
     SAGAS_PARKED(Severity.ACT),
     /** Steps of sagas have failed ten times or more. */
     SAGAS_FAILING(Severity.LOOK),
-    /** Sagas wait for a step to which no service has ever listened. */
+    /**
+     * Sagas wait for a step to which no service has ever subscribed.
+     */
     SAGA_STEP_UNSERVED(Severity.ACT),
-    /** Starts and answers have waited for more than 10 s. */
+    /**
+     * Saga starts and step replies have waited for more than 10 s.
+     */
     SAGAS_STALLED(Severity.ACT),
-    /** Tasks of a stream application have stopped at an event. */
+    /**
+     * Tasks of a stream application are parked at an event.
+     */
     STREAM_PARKED(Severity.ACT),
-    /** The last commit of a stream application was refused, mostly because of a limit. */
+    /**
+     * The last commit of a stream application was rejected, usually because of a limit.
+     */
     STREAM_REFUSED(Severity.ACT),
-    /** Events wait for a stream application of which no instance runs. */
+    /**
+     * A stream application has pending events but no running instance.
+     */
     STREAM_WITHOUT_INSTANCE(Severity.ACT),
-    /** Events have waited for a stream application for half the time that they are kept. */
+    /**
+     * A stream application has pending events that have reached half their retention time.
+     */
     STREAM_NEAR_RETENTION(Severity.ACT),
-    /** The reset of a stream application has begun and not ended. */
+    /**
+     * The reset of a stream application has started but not finished.
+     */
     STREAM_HALF_RESET(Severity.ACT),
-    /** A stream application runs, and does not keep up. */
+    /**
+     * A stream application is running but does not keep up.
+     */
     STREAM_BEHIND(Severity.LOOK),
-    /** A group has messages to get, and nobody consumes in it. */
+    /**
+     * A group has unconsumed messages and no consumer.
+     */
     GROUP_WITHOUT_MEMBER(Severity.ACT),
-    /** A group has messages to get, and nobody has consumed in it for long. */
+    /**
+     * A group has unconsumed messages and has had no consumer for a long time.
+     */
     GROUP_ABANDONED(Severity.LOOK),
-    /** Messages failed in a group and wait for another attempt. */
+    /**
+     * Messages failed in a group and wait for a retry.
+     */
     GROUP_FAILING(Severity.LOOK),
     /** A group does not keep up. */
     GROUP_SLOW(Severity.LOOK),
-    /** Clients of a group have the same id, and each gets the messages of all. */
+    /**
+     * Clients of a group share a client id, so each receives the messages of all of them.
+     */
     CLIENT_ID_SHARED(Severity.ACT),
-    /** Connections of devices with one client id push each other out. */
+    /**
+     * Devices with the same client id keep disconnecting each other.
+     */
     DEVICE_ID_SHARED(Severity.ACT),
     /** Messages were deleted before the session of a device had read them. */
     DEVICE_MISSED_MESSAGES(Severity.ACT),
-    /** Other brokers have a part of a topic that devices read, and devices do not get that part. */
+    /**
+     * Other brokers hold part of a topic that devices read, and devices do not receive that part.
+     */
     DEVICE_TOPIC_ELSEWHERE(Severity.ACT),
-    /** Messages of a group died in the last 24 hours, and nobody sent them again. */
+    /**
+     * Messages of a group became dead letters in the last 24 hours and have not been resent.
+     */
     DEAD_LETTERS(Severity.LOOK),
     /** Messages were deleted before they were read. */
     UNREAD_DELETED(Severity.ACT),
-    /** The retention deletes messages soon that a group has not read. */
+    /**
+     * Retention will soon delete messages that a group has not read.
+     */
     UNREAD_EXPIRING(Severity.ACT),
-    /** Time passed that the server did not see: messages are kept so much longer. */
+    /**
+     * The clock advanced by time that the server did not observe. Messages are retained longer by that amount.
+     */
     TIME_UNSEEN(Severity.LOOK),
-    /** Messages were refused in the last minute because too many were on their way. */
+    /**
+     * Messages were rejected in the last minute because too many were in flight.
+     */
     OVERLOADED(Severity.LOOK);
 
     private final Severity severity;
@@ -106,7 +163,9 @@ public record Finding(
       this.severity = severity;
     }
 
-    /** How urgent that is. */
+    /**
+     * Returns the severity of this kind of finding.
+     */
     public Severity severity() {
       return severity;
     }

@@ -19,15 +19,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How far the consumer groups of a broker are behind. A group is known by its retry topic, which
- * the broker makes when the first consumer of the group connects. For one thread.
+ * Computes the lag of a broker's consumer groups. A group is identified by its retry topic, which the broker creates when the group's first consumer connects. Not thread-safe.
  */
 public final class GroupLags {
 
-  /** With members and nothing failing, a group that has an older unread message is slow. */
+  /**
+   * A group with members and no failing messages counts as slow if its oldest unread message is older than this.
+   */
   private static final long SLOW_AFTER_MS = 60_000;
 
-  /** What nobody wanted for so long, nobody will come back to; sooner if messages are gone. */
+  /**
+   * The age of an unread message after which its group counts as abandoned. A shorter age applies if unread messages were already deleted.
+   */
   private static final long ABANDONED_AFTER_MS = Duration.ofDays(7).toMillis();
 
   private static final long ABANDONED_WITH_LOSS_MS = Duration.ofDays(2).toMillis();
@@ -44,41 +47,61 @@ public final class GroupLags {
     this.waiting = broker.operations().groups().progress().waitingForRetry();
   }
 
-  /** For questions about all groups: reads all offsets now. */
+  /**
+   * Creates an instance for queries about all groups. Reads all offsets immediately.
+   */
   public static GroupLags ofAll(BrokerServices broker) {
     Map<String, Map<QueueId, Long>> all = broker.operations().groups().progress().all();
     return new GroupLags(broker, group -> all.getOrDefault(group, Map.of()));
   }
 
-  /** For questions about some groups: reads the offsets of each when it is asked for. */
+  /**
+   * Creates an instance for queries about a few groups. Reads each group's offsets on demand.
+   */
   public static GroupLags ofSome(BrokerServices broker) {
     GroupProgress progress = broker.operations().groups().progress();
     Map<String, Map<QueueId, Long>> known = new HashMap<>();
     return new GroupLags(broker, group -> known.computeIfAbsent(group, progress::of));
   }
 
-  /** For questions about all groups that read a topic: what they read of others does not count. */
+  /**
+   * Creates an instance for queries about all groups that read a topic. Their offsets in other topics are ignored.
+   */
   public static GroupLags inTopic(BrokerServices broker, String topic) {
     Map<String, Map<QueueId, Long>> all = broker.operations().groups().progress().ofTopic(topic);
     return new GroupLags(broker, group -> all.getOrDefault(group, Map.of()));
   }
 
-  /** What a group reads. */
+  /**
+   * A group and one topic that it reads.
+   */
   public record Place(String group, String topic) {}
 
-  /** Why a group is behind. */
+  /**
+   * The reason why a group lags.
+   */
   public enum Cause {
-    /** It is not, or only by what has just come. */
+    /**
+     * The group has no lag, or only recent messages are unread.
+     */
     NONE,
-    /** Nobody consumes in it. */
+    /**
+     * The group has no consumer.
+     */
     NO_MEMBER,
-    /** Messages failed and wait for another attempt. */
+    /**
+     * Messages failed and wait for a retry.
+     */
     FAILING,
-    /** It has members, and they do not keep up. */
+    /**
+     * The group has members, but they do not keep up.
+     */
     SLOW
   }
 
-  /** All groups, in name order. */
+  /**
+   * Returns the names of all groups in sorted order.
+   */
   public static List<String> names(BrokerServices broker) {
     return broker.topics().list().stream()
         .map(TopicConfig::name)
@@ -87,12 +110,16 @@ public final class GroupLags {
         .toList();
   }
 
-  /** Messages that the group did not get yet, or failed at and gets again. */
+  /**
+   * Returns the group's lag: unread messages plus messages that wait for a retry.
+   */
   public long behind(String group) {
     return waitingForRetry(group) + unread(group);
   }
 
-  /** Messages that the group did not get yet. */
+  /**
+   * Returns the number of messages that the group has not received yet.
+   */
   public long unread(String group) {
     long unread = 0;
     for (Map.Entry<QueueId, Long> at : offsets.apply(group).entrySet()) {
@@ -101,17 +128,23 @@ public final class GroupLags {
     return unread;
   }
 
-  /** False for a group that keeps to itself how far it is, or has not begun. */
+  /**
+   * Whether the broker has offsets of the group. False if the group stores its offsets itself or has not started consuming.
+   */
   public boolean knows(String group) {
     return !offsets.apply(group).isEmpty();
   }
 
-  /** Messages that the group failed at and gets again. */
+  /**
+   * Returns the number of the group's failed messages that wait for a retry.
+   */
   public long waitingForRetry(String group) {
     return waiting.getOrDefault(group, 0L);
   }
 
-  /** Why the group is behind. Reads messages only if that is not known otherwise. */
+  /**
+   * Returns the reason why the group lags. Reads messages only if the reason cannot be determined otherwise.
+   */
   public Cause cause(String group, long nowMs) {
     if (behind(group) == 0) {
       return Cause.NONE;
@@ -131,8 +164,7 @@ public final class GroupLags {
   }
 
   /**
-   * Messages that the group did not get yet, without those of topics that none of its members
-   * subscribes to any more.
+   * Returns the number of the group's unread messages, excluding topics to which no member subscribes any more.
    */
   public long behindOfWanted(String group) {
     return offsets.apply(group).entrySet().stream()
@@ -141,7 +173,9 @@ public final class GroupLags {
         .sum();
   }
 
-  /** How many messages each group is behind in each topic where it has read. Blocks. */
+  /**
+   * Returns the lag of each group in each topic in which it has offsets. Blocks.
+   */
   public Map<Place, Long> byTopic() {
     Map<Place, Long> behind = new HashMap<>();
     broker
@@ -151,7 +185,7 @@ public final class GroupLags {
         .all()
         .forEach((group, places) ->
             places.forEach((queue, offset) -> {
-              // Offsets outlive the topics and queues that they are about.
+              // Offsets can outlive their topics and queues.
               if (exists(queue)) {
                 behind.merge(new Place(group, queue.topic()), unread(queue, offset), Long::sum);
               }
@@ -160,8 +194,7 @@ public final class GroupLags {
   }
 
   /**
-   * Whether nobody runs the group any more: it has no members, and what it did not get is a week
-   * old, or two days if older messages are gone already.
+   * Whether the group is abandoned: it has no members, and its oldest unread message is a week old, or two days old if older unread messages were already deleted.
    */
   public boolean isAbandoned(String group, long nowMs) {
     return broker.groups().members(group).isEmpty()
@@ -171,7 +204,9 @@ public final class GroupLags {
             .anyMatch(place -> isAbandoned(place, nowMs));
   }
 
-  /** The same for one of a group's topics, which no member subscribes to. */
+  /**
+   * Whether a group has abandoned one topic: no member subscribes to the topic, and the same age limits apply as for a whole group.
+   */
   public boolean isAbandoned(Place place, long nowMs) {
     boolean wanted =
         !broker.groups().members(place.group()).isEmpty() && isWanted(place.group(), place.topic());
@@ -187,7 +222,9 @@ public final class GroupLags {
     return storedAtMs(broker, queue, offset).stream().anyMatch(it -> nowMs - it > patienceMs);
   }
 
-  /** Members that choose their queues themselves subscribe to nothing: they may want all. */
+  /**
+   * Whether a member subscribes to the topic. Members that assign their own queues have no subscriptions, so a group without subscriptions may read any topic.
+   */
   private boolean isWanted(String group, String topic) {
     Set<String> topics =
         wanted.computeIfAbsent(
@@ -201,8 +238,7 @@ public final class GroupLags {
   }
 
   /**
-   * Store time of the oldest message that the group did not get yet, milliseconds since the epoch;
-   * empty if there is none. Reads a message of each queue where it is behind.
+   * Returns the store time of the group's oldest unread message, in milliseconds since the epoch, or empty if there is none. Reads one message from each queue with lag.
    */
   public OptionalLong oldestUnreadMs(String group) {
     return behindAt(group)
@@ -215,12 +251,16 @@ public final class GroupLags {
         .filter(at -> unread(at.getKey(), at.getValue()) > 0);
   }
 
-  /** Messages of a queue from an offset on that are still there; none if it can be read no more. */
+  /**
+   * Returns the number of retained messages in the queue from the offset on, or zero if the queue is no longer readable.
+   */
   public long unread(QueueId queue, long offset) {
     return readable.computeIfAbsent(queue, this::readable).sizeFrom(offset);
   }
 
-  /** Store time of the first message from an offset on, milliseconds since the epoch. */
+  /**
+   * Returns the store time of the first message at or after the offset, in milliseconds since the epoch.
+   */
   public static OptionalLong storedAtMs(BrokerServices broker, QueueId queue, long offset) {
     long first = Math.max(offset, broker.offsets().bounds(queue).min());
     return broker.offsets().look(queue, first, 1).stream()
@@ -228,7 +268,9 @@ public final class GroupLags {
         .findFirst();
   }
 
-  /** Offsets outlive the topics and queues that they are about: those have nothing to read. */
+  /**
+   * Returns empty bounds for a deleted topic or queue, because offsets can outlive both.
+   */
   private QueueBounds readable(QueueId queue) {
     return exists(queue) ? broker.offsets().bounds(queue) : QueueBounds.EMPTY;
   }

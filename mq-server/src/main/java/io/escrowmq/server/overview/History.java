@@ -7,10 +7,14 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The points of the last minutes, for readers that wait for the next one. Thread-safe. */
+/**
+ * A bounded buffer of the most recent data points, on which readers can wait for the next point. Thread-safe.
+ */
 public final class History {
 
-  /** Ten minutes. */
+  /**
+   * Ten minutes of points, at one point every two seconds.
+   */
   static final int MOST = 300;
 
   private final TimeSource time = TimeSource.system();
@@ -19,10 +23,9 @@ public final class History {
   private boolean closed;
 
   /**
-   * Some points, in the order of time.
-   *
-   * @param until number of the last one, by which a reader goes on
-   * @param ended true if no more will come
+   * A sequence of points in chronological order.
+   * @param until the sequence number of the last point, from which a reader continues
+   * @param ended true if no more points will be added
    */
   public record Part(List<LivePoint> points, long until, boolean ended) {}
 
@@ -31,9 +34,8 @@ public final class History {
   }
 
   /**
-   * Waits for points after those that a reader has.
-   *
-   * @param patience after so long the answer has none
+   * Waits for points after the given sequence number.
+   * @param patience the timeout, after which the result has no points
    */
   public synchronized Part after(long number, Duration patience) throws InterruptedException {
     long endNanos = time.nanos() + patience.toNanos();
@@ -55,7 +57,9 @@ public final class History {
     notifyAll();
   }
 
-  /** Nothing comes any more. */
+  /**
+   * Ends the history and wakes up all waiting readers.
+   */
   synchronized void close() {
     closed = true;
     notifyAll();

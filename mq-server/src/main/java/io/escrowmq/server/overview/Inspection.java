@@ -29,10 +29,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One look at a broker: what is wrong, since when, and what to do. For one thread. */
+/**
+ * Inspects a broker once and reports its problems, when they began, and their remedies. Not thread-safe.
+ */
 public final class Inspection {
 
-  /** Most findings of one code; the worst ones are told. */
+  /**
+   * The maximum number of findings with the same code. The worst ones are reported.
+   */
   private static final int MOST_OF_A_KIND = 10;
 
   private static final Duration WORTH_TELLING = Duration.ofMinutes(10);
@@ -51,9 +55,8 @@ public final class Inspection {
   }
 
   /**
-   * Looks now; blocks.
-   *
-   * @param name of the broker, if commands have to say which one they mean
+   * Inspects the broker. Blocks.
+   * @param name the broker's name, if the suggested commands must name a broker
    */
   public static Overview of(
       BrokerServices broker,
@@ -138,7 +141,7 @@ public final class Inspection {
       add(
           Code.SAGAS_PARKED,
           new About(parked, null, null),
-          many(parked, "saga") + " parked: somebody has to retry or answer",
+          many(parked, "saga") + " parked: an operator must retry or answer the step",
           new Where("sagas?status=PARKED", "saga list --status parked"));
     }
     long failing = figures.getOrDefault("sagas-failing", 0L);
@@ -160,7 +163,7 @@ public final class Inspection {
       add(
           Code.SAGAS_STALLED,
           new About(figures.get("sagas-events-waiting"), null, nowMs - waitedMs),
-          "Starts and answers of sagas wait to be read; the server's log says why",
+          "Saga starts and step replies are waiting to be processed; see the server's log" + " for the cause",
           new Where("cluster", "cluster info"));
     }
   }
@@ -170,7 +173,7 @@ public final class Inspection {
     add(
         Code.SAGA_STEP_UNSERVED,
         new About(null, step.name(), step.saga().startedAtMs()),
-        "Saga %s waits for step %s, and no service has ever listened to it: start one, or correct the name"
+        ("Saga %s waits for step %s, to which no service has ever subscribed: start the" + " service, or correct the name")
             .formatted(step.saga().saga(), step.name()),
         new Where("sagas/" + id, "saga show " + id));
   }
@@ -198,7 +201,7 @@ public final class Inspection {
     add(
         Code.TRANSACTIONS_WITHOUT_PRODUCER,
         new About(it.overdue(), it.name(), it.oldestMs()),
-        "No producer of %s is there to ask about %s"
+        "No producer of %s is connected to answer check-backs for %s"
             .formatted(it.name(), many(it.overdue(), "open transaction")),
         new Where(
             TRANSACTIONS + "?group=" + Where.inLink(it.name()),
@@ -209,7 +212,7 @@ public final class Inspection {
     add(
         Code.TRANSACTIONS_PARKED,
         new About(it.count(), it.name(), it.oldestMs()),
-        "%s has %s: nobody is asked any more, somebody has to decide"
+        "%s has %s: check-backs have stopped, an operator must decide"
             .formatted(it.name(), many(it.count(), "parked transaction")),
         new Where(
             TRANSACTIONS + "?state=PARKED&group=" + Where.inLink(it.name()),
@@ -218,7 +221,9 @@ public final class Inspection {
 
   private record Behind(String group, Cause cause, long messages) {}
 
-  /** The groups of stream applications have findings of their own, with other remedies. */
+  /**
+   * Inspects the consumer groups. The lag of stream applications' groups is skipped, because they have their own findings with different remedies.
+   */
   private long groups(Set<String> ofStreams) {
     GroupLags lags = GroupLags.ofAll(broker);
     List<Behind> behind = new ArrayList<>();
@@ -252,7 +257,7 @@ public final class Inspection {
           add(
               Code.GROUP_FAILING,
               new About(failed, group, null),
-              group + " failed at " + many(failed, "message") + " and tries again",
+              group + " failed to process " + many(failed, "message") + " and is retrying",
               Where.group(group));
       case SLOW ->
           add(
@@ -265,12 +270,12 @@ public final class Inspection {
 
   private void withoutMember(Behind it, @Nullable Long since, boolean abandoned) {
     About about = new About(it.messages(), it.group(), since);
-    String text = it.group() + " has " + many(it.messages(), "message") + " to get and ";
+    String text = it.group() + " has " + many(it.messages(), "message") + " to consume and ";
     if (abandoned) {
       add(
           Code.GROUP_ABANDONED,
           about,
-          text + "has had no consumer for days: delete the group if nobody needs it any more",
+          text + "has had no consumer for days: delete the group if it is no longer needed",
           new Where(Where.group(it.group()).page(), "group delete " + Where.inShell(it.group())));
     } else {
       add(Code.GROUP_WITHOUT_MEMBER, about, text + "no consumer", Where.group(it.group()));
@@ -283,7 +288,7 @@ public final class Inspection {
       add(
           Code.CLIENT_ID_SHARED,
           new About((long) ids, group, null),
-          "Several clients of " + group + " have one id, and each gets the messages of all",
+          "Several clients of " + group + " share a client id, and each receives the messages of all",
           Where.group(group));
     }
   }
@@ -324,7 +329,7 @@ public final class Inspection {
           add(
               Code.DEVICE_ID_SHARED,
               about,
-              "Devices with the client id %s pushed each other out %s times: give each its own"
+              ("Devices with the client id %s disconnected each other %s times: give each" + " its own id")
                   .formatted(subject, it.count()),
               Where.device(it));
       case MESSAGES_MISSED ->
@@ -356,8 +361,7 @@ public final class Inspection {
           new About(null, null, null),
           "The clock went ahead by "
               + inWords(unseen)
-              + " that this server did not see pass. Put the clock right if it is wrong; else"
-              + " nothing is to do: old messages are deleted so much later",
+              + " that this server did not observe. Correct the clock if it is wrong;" + " otherwise no action is needed: old messages are deleted that much later",
           new Where("cluster", "cluster info"));
     }
   }
@@ -406,9 +410,9 @@ public final class Inspection {
       add(
           Code.OVERLOADED,
           new About(lastMinute, null, null),
-          "Too much was on its way into the store: in the last minute "
+          "The store is overloaded: in the last minute "
               + many(lastMinute, "message")
-              + " had to be refused",
+              + " had to be rejected",
           new Where("cluster", "cluster info"));
     }
   }
@@ -419,7 +423,9 @@ public final class Inspection {
 
   private record About(@Nullable Long count, @Nullable String subject, @Nullable Long sinceMs) {}
 
-  /** Names in it are quoted: they may have characters that mean something in links and shells. */
+  /**
+   * The console page and the command that show a finding's details. Names are escaped, because they may contain characters that are special in URLs and shells.
+   */
   private record Where(String page, String command) {
 
     static Where topic(String name) {
@@ -444,7 +450,9 @@ public final class Inspection {
               + inShell(id));
     }
 
-    /** Some commands ask all brokers, or know which one to ask. */
+    /**
+     * Returns the command with {@code --broker}, unless the command queries all brokers or finds the broker itself.
+     */
     String commandFor(String broker) {
       return command.matches("(?s)(doctor|device|streams)\\b.*")
           ? command

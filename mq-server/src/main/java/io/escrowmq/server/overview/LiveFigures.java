@@ -23,9 +23,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
 /**
- * Looks every two seconds at how the brokers of this server are doing, whether somebody watches or
- * not: who comes sees the last ten minutes. Ends before the node stops, so that nobody who watches
- * keeps the server from stopping. Thread-safe.
+ * Samples the metrics of this server's brokers every two seconds, even without clients, so that a new client sees the last ten minutes. Stops before the node does, so that open event streams cannot delay shutdown. Thread-safe.
  */
 @Component
 public final class LiveFigures implements SmartLifecycle {
@@ -35,7 +33,9 @@ public final class LiveFigures implements SmartLifecycle {
   private static final long EVERY_MS = 2_000;
   private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** What has to ask the store is left out for so many times as long as it took. */
+  /**
+   * After a query of the store, the next query is postponed by this multiple of the query's duration.
+   */
   private static final long REST = 50;
 
   private final NodeLifecycle lifecycle;
@@ -47,7 +47,9 @@ public final class LiveFigures implements SmartLifecycle {
     this.lifecycle = lifecycle;
   }
 
-  /** What is kept about a broker; its figures belong to the timer's thread. */
+  /**
+   * The sampling state of one broker. The mutable fields belong to the timer thread.
+   */
   private static final class Watched {
     private final History history = new History();
     private Flow.@Nullable Totals before;
@@ -60,11 +62,13 @@ public final class LiveFigures implements SmartLifecycle {
     }
   }
 
-  /** The points of a broker; new ones come as long as it is served here. */
+  /**
+   * Returns the history of a broker, which receives new points while this server serves the broker.
+   */
   public History of(String broker) {
     History history = watched(broker).history;
     if (timer == null) {
-      history.close(); // else who comes while the server stops would keep it
+      history.close(); // otherwise a client that connects during shutdown would delay it
     }
     return history;
   }
@@ -114,8 +118,8 @@ public final class LiveFigures implements SmartLifecycle {
           watched.history.close();
         }
       });
-    } catch (RuntimeException e) { // top of a thread: the next look may work
-      log.warn("the live figures lack a point", e);
+    } catch (RuntimeException e) { // top of the thread: the next sample may succeed
+      log.warn("a sample of the live metrics failed", e);
     }
   }
 
@@ -148,7 +152,9 @@ public final class LiveFigures implements SmartLifecycle {
     watched.beforeNanos = nanos;
   }
 
-  /** Of one of several brokers only its own figures: the store is everybody's. */
+  /**
+   * Returns the statistics that need the store. In a cluster these are only the broker's own, because the store is shared.
+   */
   private static Map<String, Long> stored(BrokerServices broker, RunningServer server) {
     try {
       if (server instanceof EscrowNode) {
@@ -157,7 +163,7 @@ public final class LiveFigures implements SmartLifecycle {
       Long open = broker.operations().statistics().get("transactions-open");
       return open == null ? Map.of() : Map.of("broker-transactions-open", open);
     } catch (BrokerException | StorageException e) {
-      log.debug("the store does not say how it is", e);
+      log.debug("the store's statistics are unavailable", e);
       return Map.of();
     }
   }

@@ -5,15 +5,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a broker was doing for the two seconds before a moment. What is not known is absent.
- *
- * @param inPerSecond messages accepted
- * @param outPerSecond messages handed to consumers
- * @param acknowledgeP50Ms half of the messages were acknowledged within so many milliseconds
- * @param acknowledgeP99Ms 99 of 100 were
- * @param openTransactions undecided ones, without those that are parked
- * @param usedBytes what the store takes; of a database, its messages
- * @param freeBytes room that is left on the disk
+ * A broker's metrics for the two seconds before a point in time. Unknown values are absent.
+ * @param inPerSecond the rate of accepted messages
+ * @param outPerSecond the rate of messages delivered to consumers
+ * @param acknowledgeP50Ms the median acknowledgment latency in milliseconds
+ * @param acknowledgeP99Ms the 99th percentile of the acknowledgment latency in milliseconds
+ * @param openTransactions the number of undecided transactions, excluding parked ones
+ * @param usedBytes the size of the store; for a database, the size of its messages
+ * @param freeBytes the free space on the disk
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record LivePoint(

@@ -3,7 +3,9 @@ package io.escrowmq.server.overview;
 import io.escrowmq.spi.protocol.Flow.Times;
 import org.jspecify.annotations.Nullable;
 
-/** A percentile of the times between two looks at a histogram. */
+/**
+ * Computes a latency percentile for the interval between two snapshots of a histogram.
+ */
 final class Percentile {
 
   private static final double US_PER_MS = 1_000;
@@ -11,11 +13,9 @@ final class Percentile {
   private Percentile() {}
 
   /**
-   * The time within which this part of the cases was done, in milliseconds. Within a bucket, cases
-   * are taken to be spread evenly.
-   *
-   * @param part for example 0.99
-   * @return null if there was none; of what took longer than the last bound, that bound
+   * Returns the percentile in milliseconds. Samples are assumed to be evenly distributed within a bucket.
+   * @param part the quantile, for example 0.99
+   * @return null if there were no samples; the last bucket's bound if the percentile lies above that bound
    */
   static @Nullable Double ms(Times before, Times now, double part) {
     long cases = 0;

@@ -10,12 +10,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Which consumer groups subscribe to topics, or have read of them. */
+/**
+ * Finds the consumer groups that subscribe to topics or have offsets in them.
+ */
 public final class Readers {
 
   private Readers() {}
 
-  /** The groups of each of these topics, in name order; topics without any are absent. Blocks. */
+  /**
+   * Returns the groups of each given topic, sorted by name. Topics without groups are omitted. Blocks.
+   */
   public static Map<String, List<String>> of(GroupDirectory groups, Set<String> topics) {
     Map<String, Set<String>> found = new HashMap<>();
     groups

@@ -14,14 +14,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that is wrong with a stream application on one broker.
- *
- * @param count tasks that are parked, or events that wait
+ * A problem of a stream application on one broker.
+ * @param count the number of parked tasks or pending events
  */
 record StreamTrouble(Code code, @Nullable Long count, @Nullable Long sinceMs, String text) {
   private static final long NEAR_RETENTION_PERCENT = 50;
 
-  /** All that apply; each has another remedy. */
+  /**
+   * Returns all problems that apply. Each has a different remedy.
+   */
   static List<StreamTrouble> of(StreamPart part, long nowMs) {
     StreamSummary it = part.summary();
     String name = "Stream application " + it.name();
@@ -38,7 +39,7 @@ record StreamTrouble(Code code, @Nullable Long count, @Nullable Long sinceMs, St
       StreamTask.Parked first =
           Collections.min(part.stops().values(), Comparator.comparing(StreamTask.Parked::at));
       String text =
-          "%s has %s, the first in step %s: mend the cause and resume, or skip the event"
+          "%s has %s, the first in step %s: fix the cause and resume, or skip the event"
               .formatted(name, many(it.parkedTasks(), "parked task"), first.step());
       found.add(
           new StreamTrouble(Code.STREAM_PARKED, it.parkedTasks(), first.at().toEpochMilli(), text));
@@ -50,7 +51,7 @@ record StreamTrouble(Code code, @Nullable Long count, @Nullable Long sinceMs, St
     }
     Long lagMs = it.lagMs();
     if (lagMs != null) {
-      waiting(it, name + " has " + many(it.lag(), "event") + " to take", nowMs - lagMs, found);
+      waiting(it, name + " has " + many(it.lag(), "event") + " to process", nowMs - lagMs, found);
     }
     return found;
   }
@@ -58,13 +59,13 @@ record StreamTrouble(Code code, @Nullable Long count, @Nullable Long sinceMs, St
   private static void waiting(
       StreamSummary it, String fact, long sinceMs, List<StreamTrouble> found) {
     if (it.instances().isEmpty()) {
-      String text = fact + " and no instance: start one, or reset it if nobody needs it any more";
+      String text = fact + " and no instance: start one, or reset the application if it is no longer needed";
       found.add(new StreamTrouble(Code.STREAM_WITHOUT_INSTANCE, it.lag(), sinceMs, text));
     }
     if (it.retentionUsedPercent() >= NEAR_RETENTION_PERCENT) {
       String text =
           fact
-              + ", and some have waited for half the time that they are kept: let it catch up, or keep messages for longer";
+              + ", and some have reached half their retention time: let it catch up, or" + " increase the retention";
       found.add(new StreamTrouble(Code.STREAM_NEAR_RETENTION, it.lag(), sinceMs, text));
     }
     if (it.state() == StreamState.BEHIND) {

@@ -10,23 +10,28 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Undecided transactions of a producer group that stand the same.
- *
+ * A summary of a producer group's undecided transactions in one state.
  * @param state {@code HELD} or {@code PARKED}
- * @param overdue how many should have been asked about: no producer is there
- * @param oldestMs when the half message of the oldest came, milliseconds since the epoch
+ * @param overdue the number of transactions whose check-back is overdue because no producer is connected
+ * @param oldestMs when the oldest half message arrived, in milliseconds since the epoch
  */
 public record UndecidedGroup(String name, State state, long count, long overdue, long oldestMs) {
 
-  /** Most transactions of a state that are looked at. */
+  /**
+   * The maximum number of transactions that are scanned per state.
+   */
   private static final int MOST = 10_000;
 
   private static final int PAGE = 1_000;
 
-  /** A producer that is there is asked within seconds. */
+  /**
+   * A connected producer receives a due check-back within seconds.
+   */
   private static final long OVERDUE_MS = 10_000;
 
-  /** Of the first 10 000 transactions in this state, by group. Blocks. */
+  /**
+   * Summarizes the first 10,000 transactions in the state by group. Blocks.
+   */
   public static Collection<UndecidedGroup> of(TransactionDesk desk, State state, long nowMs) {
     TreeMap<String, UndecidedGroup> groups = new TreeMap<>();
     Optional<String> cursor = Optional.empty();

@@ -8,18 +8,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is in a topic's queues that not every consumer group has got. Where no group reads, nobody
- * has got anything. For one thread.
+ * Counts the messages in a topic's queues that at least one consumer group has not received. If no group reads the topic, all messages count. Not thread-safe.
  */
 public record Unread(BrokerServices broker, String topic, Collection<Map<QueueId, Long>> readers) {
 
-  /** Looks now where the groups are; blocks. */
+  /**
+   * Reads the current offsets of the topic's groups. Blocks.
+   */
   public static Unread of(BrokerServices broker, String topic) {
     Map<String, Map<QueueId, Long>> groups = broker.operations().groups().progress().ofTopic(topic);
     return new Unread(broker, topic, List.copyOf(groups.values()));
   }
 
-  /** Messages of a queue that a group did not get yet; all if no group reads the topic. */
+  /**
+   * Returns the number of messages in the queue that some group has not received yet, or all of them if no group reads the topic.
+   */
   public long in(int number) {
     QueueId queue = new QueueId(topic, number);
     QueueBounds bounds = broker.offsets().bounds(queue);

@@ -12,19 +12,21 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A step for which sagas wait, and to which nobody has ever listened: mostly its name is misspelt.
- * No group is behind then, because there is none.
- *
- * @param saga the oldest one that waits for it
+ * A step for which sagas wait, but to which no service has ever subscribed, usually because its name is misspelled. No group shows lag in this case, because no group exists.
+ * @param saga the oldest saga that waits for the step
  */
 record UnservedStep(String name, SagaEntry saga) {
-  /** Of each status; sagas that hang are soon the oldest. */
+  /**
+   * The number of oldest sagas that are scanned per status. Stuck sagas soon become the oldest.
+   */
   private static final int SAGAS_LOOKED_AT = 100;
 
   private static final Set<StepState> ASKED =
       Set.of(StepState.DOING, StepState.SETTLING, StepState.CONFIRMING, StepState.UNDOING);
 
-  /** Those of sagas that began before a time, in name order; blocks. */
+  /**
+   * Returns the unserved steps of sagas that started before the given time, sorted by name. Blocks.
+   */
   static List<UnservedStep> of(BrokerServices broker, long beforeMs) {
     Map<String, UnservedStep> asked = new TreeMap<>();
     for (SagaStatus status : List.of(SagaStatus.TURNING_BACK, SagaStatus.RUNNING)) {

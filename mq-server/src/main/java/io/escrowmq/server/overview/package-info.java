@@ -1,8 +1,5 @@
 /**
- * What operators see at a glance, worked out from the broker's services: how far groups are behind
- * and why, what needs somebody, and figures over the last minutes.
- *
- * <p>Start at {@link io.escrowmq.server.overview.GroupLags}. Nothing here knows HTTP.
+ * Computes the operator's overview from the broker's services: the lag of groups and its causes, conditions that need attention, and the metrics of the last few minutes. <p>Start at {@link io.escrowmq.server.overview.GroupLags}. This package does not depend on HTTP.
  */
 @NullMarked
 package io.escrowmq.server.overview;

@@ -6,8 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Who answers a route where servers share a store: on a method, or on a controller for all its
- * methods that say nothing else. A route that nobody thought about is for {@link Who#ONE_BROKER}.
+ * Declares which server or broker handles a route when servers share a store. On a controller, it applies to all methods without their own annotation. The default for an unannotated route is {@link Who#ONE_BROKER}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
@@ -15,17 +14,29 @@ public @interface AnsweredBy {
 
   Who value();
 
-  /** All but the first and the last mean a single broker if the request names one. */
+  /**
+   * The target of a route. With every value except the first and the last, a request that names a broker goes to that broker only.
+   */
   enum Who {
-    /** Whoever is asked: the route is about this server, or about all of them. */
+    /**
+     * The receiving server: the route is about this server or about the whole cluster.
+     */
     THIS_SERVER,
-    /** Whoever is asked, with what all brokers have. */
+    /**
+     * The receiving server, which combines the data of all brokers.
+     */
     THIS_SERVER_FOR_ALL,
-    /** The broker that the request names; it has to if there are several. */
+    /**
+     * The broker that the request names. The name is required if there are several brokers.
+     */
     ONE_BROKER,
-    /** Any broker: what they have is the same. */
+    /**
+     * Any broker, because all have the same data.
+     */
     ANY_BROKER,
-    /** Each broker, so that they stay the same. */
+    /**
+     * Every broker, so that they stay consistent.
+     */
     EACH_BROKER,
     /** The broker of the first shard. */
     FIRST_BROKER

@@ -22,7 +22,9 @@ import org.springframework.web.context.request.WebRequest;
 import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
 import tools.jackson.core.JacksonException;
 
-/** Every error as problem+json (RFC 9457) with {@code code} and {@code hint}. */
+/**
+ * Renders every error as problem+json (RFC 9457) with {@code code} and {@code hint}.
+ */
 @RestControllerAdvice
 final class ApiErrors extends ResponseEntityExceptionHandler {
 

@@ -19,7 +19,9 @@ import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What operators changed, newest first. */
+/**
+ * The audit log of operators' changes, newest first.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/audit")
@@ -31,13 +33,12 @@ record AuditController(Doors doors, RestCaller caller) {
       List.of("at", "user", "from", "action", "subject", "before", "after", "reason");
 
   /**
-   * Which changes are wanted.
-   *
-   * @param from inclusive
-   * @param to exclusive
-   * @param action for example {@code topic.delete}, or {@code topic.} for all about topics
-   * @param subject part of a name
-   * @param bom true for CSV that begins with a byte-order mark, by which Excel knows UTF-8
+   * The filter for audit entries.
+   * @param from the start time, inclusive
+   * @param to the end time, exclusive
+   * @param action for example {@code topic.delete}, or {@code topic.} for all actions on topics
+   * @param subject a substring of the subject's name
+   * @param bom true to begin the CSV with a byte-order mark, from which Excel detects UTF-8
    */
   record Question(
       @Nullable String from,
@@ -62,12 +63,11 @@ record AuditController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * A change.
-   *
-   * @param user absent where nobody was asked
-   * @param from where the client was
-   * @param before how the subject was; empty if it was not there
-   * @param after how it was then; empty if it was gone
+   * One change in the audit log.
+   * @param user the user; absent if the server does not authenticate users
+   * @param from the client's address
+   * @param before the subject's state before the change; empty if it did not exist
+   * @param after the subject's state after the change; empty if it was deleted
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record EntryView(
@@ -98,7 +98,9 @@ record AuditController(Doors doors, RestCaller caller) {
       return text.isEmpty() ? null : text;
     }
 
-    /** A row in the order of the columns. */
+    /**
+     * Returns the cells of a CSV row in column order.
+     */
     Stream<@Nullable Object> cells() {
       return Stream.of(
           at.toString(), user, from, action, subject, before.toString(), after.toString(), reason);
@@ -106,15 +108,15 @@ record AuditController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Some changes.
-   *
-   * @param nextCursor absent at the end. One page looks at a bounded number of changes: it may have
-   *     fewer than the limit, even none, and not be the last
+   * A page of changes.
+   * @param nextCursor the cursor of the next page; absent on the last page. Each page scans a bounded number of changes, so it may have fewer entries than the limit, or none, without being the last
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Entries(List<EntryView> entries, @Nullable String nextCursor) {}
 
-  /** What operators changed, newest first. */
+  /**
+   * Lists operators' changes, newest first.
+   */
   @GetMapping
   Entries list(Question question) {
     AuditLog.Page page =
@@ -127,7 +129,9 @@ record AuditController(Doors doors, RestCaller caller) {
         page.entries().stream().map(EntryView::of).toList(), page.cursor().orElse(null));
   }
 
-  /** Everything that fits, as CSV; cut off if the store fails on the way. */
+  /**
+   * Exports all matching changes as CSV. The response is cut off if the store fails during the export.
+   */
   @GetMapping("/export")
   void export(Question question, HttpServletResponse response) throws IOException {
     AuditLog log = log();
@@ -147,7 +151,7 @@ record AuditController(Doors doors, RestCaller caller) {
         page = log.entries(question.query(AuditLog.MAX_LIMIT, page.cursor()));
       }
     } catch (RuntimeException e) {
-      throw new IOException("the export was broken off", e);
+      throw new IOException("the export was aborted", e);
     }
     out.flush();
   }

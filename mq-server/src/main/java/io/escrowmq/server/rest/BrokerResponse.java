@@ -47,7 +47,9 @@ public record BrokerResponse(int status, String type, String body) {
             HttpStatus.valueOf(status), text("code"), detail, text("hint") + moreHint));
   }
 
-  /** A member of a problem; all of another answer. */
+  /**
+   * Returns a member of a problem response, or the whole body if there is no such member.
+   */
   String text(String member) {
     try {
       return JSON.readTree(body).path(member).asString(body);
@@ -56,7 +58,9 @@ public record BrokerResponse(int status, String type, String body) {
     }
   }
 
-  /** Whether the broker is now as the request wants it, be it that it was so before. */
+  /**
+   * Whether the broker is in the requested state, even if it already was before the request.
+   */
   boolean asWished(String method) {
     return ok()
         || (method.equals("POST") && status == HttpStatus.CONFLICT.value())

@@ -16,16 +16,16 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 
 /**
- * For producer groups that look by themselves what is open and decide it: batch jobs, programs
- * without a RocketMQ client. Every known user may ask, and sees and decides what is about topics
- * that it may send to.
+ * Lets producer groups poll for their open transactions and decide them, for example batch jobs or programs without a RocketMQ client. Every authenticated user may call it, and can see and decide the transactions on topics to which that user may send.
  */
 @RestController
 @ForApplications
 @RequestMapping("/api/v1/checks/{group}")
 record CheckController(Doors doors) {
 
-  /** Open transactions of a producer group that the caller may answer for. */
+  /**
+   * Lists the open transactions of a producer group that the caller may decide.
+   */
   @GetMapping
   TransactionPage open(
       @PathVariable String group,
@@ -34,7 +34,9 @@ record CheckController(Doors doors) {
     return doors.transactions().openChecks(group, limit, cursor);
   }
 
-  /** Answers for a transaction as a producer of the group. */
+  /**
+   * Decides a transaction as a producer of the group.
+   */
   @PostMapping("/{handle}")
   TransactionOutcome decide(
       @PathVariable String group,

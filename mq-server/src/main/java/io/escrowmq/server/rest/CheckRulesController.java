@@ -21,16 +21,17 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** When and how often producers are asked about undecided transactions. */
+/**
+ * The rules for when and how often producers receive check-backs for undecided transactions.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/transactions/rules")
 record CheckRulesController(Doors doors, RestCaller caller) {
 
   /**
-   * Rules; what is absent is as in the wider circle. Times are like {@code 30s}.
-   *
-   * @param operator who changes them, as name@host, where the server does not ask its users
+   * Check-back rules. An absent value is inherited from the wider scope. Durations are written like {@code 30s}.
+   * @param operator the operator who makes the change, as name@host, if the server does not authenticate users
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record RulesView(
@@ -79,7 +80,7 @@ record CheckRulesController(Doors doors, RestCaller caller) {
       try {
         return Optional.ofNullable(text).map(DurationText::parse);
       } catch (IllegalArgumentException | ArithmeticException e) {
-        throw refusal("'" + name + "' is no time: " + e.getMessage());
+        throw refusal("'" + name + "' is not a duration: " + e.getMessage());
       }
     }
 
@@ -95,10 +96,14 @@ record CheckRulesController(Doors doors, RestCaller caller) {
   /** The rules of a group or topic. */
   record EntryView(String scope, String name, RulesView rules) {}
 
-  /** All groups and topics with rules of their own, and the cluster's. */
+  /**
+   * The cluster's rules, and all groups and topics that have their own.
+   */
   record All(RulesView cluster, List<EntryView> entries) {}
 
-  /** The rules by which producers are asked: the cluster's, and those of groups and topics. */
+  /**
+   * Lists the check-back rules of the cluster and of all groups and topics that have their own.
+   */
   @GetMapping
   All all() {
     return new All(
@@ -112,7 +117,9 @@ record CheckRulesController(Doors doors, RestCaller caller) {
             .toList());
   }
 
-  /** What counts for a group's messages on a topic. */
+  /**
+   * Returns the effective rules for a group's messages on a topic.
+   */
   @GetMapping("/effective")
   RulesView effective(
       @RequestParam(defaultValue = "") String group,
@@ -129,7 +136,9 @@ record CheckRulesController(Doors doors, RestCaller caller) {
     return RulesView.of(wanted.rules());
   }
 
-  /** Removes the rules of a producer group or a topic; answers what counts then. */
+  /**
+   * Removes the rules of a producer group or a topic, and returns the cluster's rules.
+   */
   @Needs(Role.SETTLE)
   @DeleteMapping("/{scope}/{name}")
   RulesView remove(
@@ -140,7 +149,7 @@ record CheckRulesController(Doors doors, RestCaller caller) {
       throw ApiException.notFound(
           "RULES_NOT_FOUND",
           scope + " " + name + " has no rules of its own",
-          "List those that have with './mq tx-rules list'.");
+          "List the existing rules with './mq tx-rules list'.");
     }
     return RulesView.of(desk().of("", ""));
   }
@@ -149,7 +158,7 @@ record CheckRulesController(Doors doors, RestCaller caller) {
     return switch (text) {
       case "groups" -> Scope.GROUP;
       case "topics" -> Scope.TOPIC;
-      default -> throw refusal("rules are about groups or topics, not about " + text);
+      default -> throw refusal("rules apply to groups or topics, not to " + text);
     };
   }
 

@@ -8,7 +8,9 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Live clients: who is connected, with what, and for which groups. */
+/**
+ * Lists the connected clients with their software and their groups.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/clients")
@@ -17,24 +19,24 @@ record ClientController(Doors doors) {
   private static final int USUAL_LIMIT = 100;
 
   /**
-   * Which clients are wanted.
-   *
-   * @param limit most clients of an answer, 1 to 500; 100 if absent
-   * @param cursor what the previous answer gave
-   * @param search part of a client's id, letter case ignored
+   * The filter for clients.
+   * @param limit the maximum number of clients in a response, 1 to 500; 100 if absent
+   * @param cursor the cursor from the previous response
+   * @param search a case-insensitive substring of the client id
    */
   record Question(@Nullable Integer limit, @Nullable String cursor, @Nullable String search) {}
 
   /**
-   * Some clients, by id.
-   *
-   * @param total all that match the search
-   * @param nextCursor where to go on; absent at the end
+   * A page of clients, sorted by id.
+   * @param total the number of clients that match the search
+   * @param nextCursor the cursor of the next page; absent on the last page
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Clients(List<ClientView> clients, int total, @Nullable String nextCursor) {}
 
-  /** Clients that are connected and belong to a group. */
+  /**
+   * Lists the connected clients that belong to a group.
+   */
   @GetMapping
   Clients list(Question question) {
     int limit = question.limit() == null ? USUAL_LIMIT : question.limit();

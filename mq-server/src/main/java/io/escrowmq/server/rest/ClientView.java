@@ -17,13 +17,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A live client as JSON.
- *
- * @param address host and port from which it is connected
- * @param version of its library; absent if it does not say
- * @param language that it is written in; absent if it does not say
- * @param producerGroups groups that it produces for
- * @param consumerGroups groups that it consumes in
+ * A connected client.
+ * @param address the client's host and port
+ * @param version the version of the client library; absent if not reported
+ * @param language the language of the client library; absent if not reported
+ * @param producerGroups the client's producer groups
+ * @param consumerGroups the client's consumer groups
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ClientView(
@@ -39,10 +38,9 @@ record ClientView(
 
   /**
    * A member of a consumer group.
-   *
-   * @param address host and port from which it is connected
-   * @param version of its library; absent if it does not say
-   * @param language that it is written in; absent if it does not say
+   * @param address the member's host and port
+   * @param version the version of the client library; absent if not reported
+   * @param language the language of the client library; absent if not reported
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record ConsumerView(
@@ -53,13 +51,14 @@ record ClientView(
       List<SubscriptionView> subscriptions) {}
 
   /**
-   * What a consumer wants of a topic.
-   *
-   * @param expression tags or a condition over properties; {@code *} for everything
+   * A consumer's subscription to a topic.
+   * @param expression tags or a condition on properties; {@code *} for all messages
    */
   record SubscriptionView(String topic, String expression) {}
 
-  /** Where a client is and what it is, from one of its connections. */
+  /**
+   * A client's address and software, taken from one of its connections.
+   */
   private record Origin(String clientId, ClientConnection connection) {
 
     String address() {
@@ -85,7 +84,9 @@ record ClientView(
     }
   }
 
-  /** The members of a group, by client id. */
+  /**
+   * Returns the members of a group, sorted by client id.
+   */
   static List<ConsumerView> consumers(Collection<Consumer> members) {
     Map<String, String> names = new LinkedHashMap<>();
     return members.stream()
@@ -106,14 +107,18 @@ record ClientView(
         .toList();
   }
 
-  /** A client has a connection to each name of the broker; those of one name stand for it. */
+  /**
+   * Whether the connection uses the first broker name seen for this client. A client has one connection per name of the broker, and only those of one name are listed.
+   */
   private static boolean isFirstName(
       Map<String, String> names, String clientId, ClientConnection connection) {
     String first = names.putIfAbsent(clientId, connection.brokerName());
     return first == null || first.equals(connection.brokerName());
   }
 
-  /** Everybody who is connected and in a group. */
+  /**
+   * Returns all connected clients that belong to a group.
+   */
   static List<ClientView> all(GroupDirectory groups) {
     Map<Origin, ClientView> clients = new LinkedHashMap<>();
     Map<String, String> names = new LinkedHashMap<>();

@@ -31,10 +31,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Where servers share a store, any server answers for any broker: a request with the parameter
- * {@code broker} goes to the server that has it, and {@link AnsweredBy} says who answers one
- * without it. So a topic is created, changed or deleted on all brokers, unless one is named. An
- * {@link ApiException} is answered by {@code BodyLimits}.
+ * Forwards requests between servers that share a store, so that any server can respond for any broker. A request with the parameter {@code broker} goes to the server of that broker; without the parameter, {@link AnsweredBy} determines the target. A topic is therefore created, changed or deleted on all brokers unless one is named. An {@link ApiException} thrown here is rendered by {@code BodyLimits}.
  */
 @Component
 final class ClusterForwarding extends OncePerRequestFilter {
@@ -108,7 +105,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
       throw new ApiException(
           HttpStatus.BAD_REQUEST,
           "BROKER_NEEDED",
-          "Several servers share this store, and each broker answers for itself",
+          "Several servers share this store, and this request must name a broker",
           "Name one with ?broker= (command line: --broker): " + cluster.brokers() + ".");
     }
   }
@@ -130,7 +127,9 @@ final class ClusterForwarding extends OncePerRequestFilter {
     }
   }
 
-  /** Hands on an answer of any length as it comes; what breaks off there breaks off here. */
+  /**
+   * Streams a response of any length to the client. If the broker's response is cut off, so is this one.
+   */
   private void pass(
       EscrowCluster cluster,
       String broker,
@@ -148,7 +147,9 @@ final class ClusterForwarding extends OncePerRequestFilter {
     }
   }
 
-  /** What comes bit by bit goes on bit by bit. */
+  /**
+   * Copies the stream, and flushes whenever no more input is available.
+   */
   private static void copy(InputStream from, OutputStream to) throws IOException {
     byte[] some = new byte[8192];
     for (int length = from.read(some); length >= 0; length = from.read(some)) {
@@ -218,7 +219,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
                     HttpStatus.SERVICE_UNAVAILABLE,
                     "NOT_SERVING",
                     "No server serves broker " + broker + " at the moment",
-                    "Ask again in some seconds; './mq cluster info' tells who serves what."));
+                    "Retry in a few seconds; './mq cluster info' shows which server serves" + " each broker."));
     try {
       return peers.http().send(forwarded(cluster, server, broker, request, body), reader);
     } catch (IOException e) {
@@ -226,7 +227,7 @@ final class ClusterForwarding extends OncePerRequestFilter {
           HttpStatus.BAD_GATEWAY,
           "NOT_SERVING",
           "Server " + server.name() + " at " + server.http() + " does not answer: " + e,
-          "Ask again in some seconds: another server takes its brokers over if it is gone.");
+          "Retry in a few seconds: if the server is down, another server takes over its" + " brokers.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UncheckedIOException(new IOException("interrupted", e));

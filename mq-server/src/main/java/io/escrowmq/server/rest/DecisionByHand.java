@@ -11,31 +11,35 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 
 /**
- * What an operator does about transactions, and why. What cannot be done is an {@link
- * ApiException}.
- *
- * @param operator who
+ * An operator's action on transactions, with its reason. An action that cannot be carried out throws {@link ApiException}.
+ * @param operator the operator's name
  */
 public record DecisionByHand(TransactionDesk desk, String operator, String reason) {
 
-  /** For a request that has to say why. */
+  /**
+   * Creates an action for a request that must give a reason.
+   */
   public static DecisionByHand of(TransactionDesk desk, String operator, @Nullable String reason) {
     return new DecisionByHand(desk, operator, reason(reason));
   }
 
-  /** That which a request has to give. */
+  /**
+   * Returns the reason, or rejects the request if the reason is missing or blank.
+   */
   public static String reason(@Nullable String reason) {
     if (reason == null || reason.isBlank()) {
       throw new ApiException(
           HttpStatus.BAD_REQUEST,
           "REASON_NEEDED",
-          "What is done by hand needs a reason: it becomes part of the audit record",
+          "A manual action needs a reason, which becomes part of the audit record",
           "Send 'reason', for example {\"reason\":\"ticket 7: journal has no row\"}.");
     }
     return reason;
   }
 
-  /** The decision that a request names. */
+  /**
+   * Parses the decision that a request names.
+   */
   public static Decision decision(@Nullable String text) {
     return switch (text == null ? "" : text.toLowerCase(Locale.ROOT)) {
       case "commit" -> Decision.COMMIT;
@@ -45,7 +49,9 @@ public record DecisionByHand(TransactionDesk desk, String operator, String reaso
     };
   }
 
-  /** Decides; where the four-eyes rule is on, proposes or confirms. */
+  /**
+   * Decides the transaction. If the four-eyes rule is enabled, proposes or confirms the decision instead.
+   */
   public TransactionOutcome decide(String handle, Decision decision) {
     Verdict verdict = desk.decide(handle, decision, operator, reason);
     return switch (verdict) {
@@ -62,8 +68,8 @@ public record DecisionByHand(TransactionDesk desk, String operator, String reaso
       case Verdict.SecondOperatorNeeded it ->
           throw ApiException.conflict(
               "SECOND_OPERATOR_NEEDED",
-              it.proposal().operator() + " proposed this already; it takes another operator",
-              "Somebody else has to ask for the same before "
+              it.proposal().operator() + " proposed this already; a second operator must confirm it",
+              "Another operator must request the same decision before "
                   + Instant.ofEpochMilli(it.proposal().untilMs())
                   + ".");
       case Verdict.OtherProposed it ->
@@ -74,7 +80,9 @@ public record DecisionByHand(TransactionDesk desk, String operator, String reaso
     };
   }
 
-  /** Lets producers be asked about a parked transaction again. */
+  /**
+   * Resumes check-backs for a parked transaction.
+   */
   public TransactionOutcome rearm(String handle) {
     if (!desk.rearm(handle, operator, reason)) {
       if (desk.find(handle).isEmpty()) {

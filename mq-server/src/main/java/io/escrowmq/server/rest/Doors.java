@@ -13,10 +13,8 @@ import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
 /**
- * The broker that a request is about: the only one, or where servers share a store the one that the
- * parameter {@code broker} names.
- *
- * @param request stands for the one that the current thread works on
+ * Resolves the broker of a request: the only broker or, if servers share a store, the broker that the parameter {@code broker} names.
+ * @param request a proxy for the current thread's request
  */
 @Component
 public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCaller caller) {
@@ -24,7 +22,9 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
   /** The request parameter with a broker's name. */
   static final String BROKER = "broker";
 
-  /** The broker of the current request; it lets a caller do what that user may do. */
+  /**
+   * Returns the broker of the current request, restricted to the caller's permissions.
+   */
   public BrokerServices current() {
     return broker().as(caller.current());
   }
@@ -35,7 +35,9 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
     return new TransactionHandlers(current(), caller.identity(), caller.current().user(), address);
   }
 
-  /** The broker of the first shard, or the only one, for a route that it answers. */
+  /**
+   * Returns the broker of the first shard, or the only broker, for routes that this broker handles.
+   */
   public BrokerServices first() {
     RunningServer server = lifecycle.require();
     return (server instanceof EscrowCluster cluster
@@ -44,7 +46,9 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
         .as(caller.current());
   }
 
-  /** All brokers that this server serves, as the caller may use them. */
+  /**
+   * Returns all brokers on this server, restricted to the caller's permissions.
+   */
   public List<BrokerServices> here() {
     return NodeLifecycle.brokers(lifecycle.require()).stream()
         .map(broker -> broker.as(caller.current()))
@@ -52,20 +56,24 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
   }
 
   /**
-   * False where several brokers answer the current request together, with what all of them know.
+   * Whether the current request targets a single broker. False if the response combines the data of several brokers.
    */
   boolean toOneBroker() {
     return !(lifecycle.require() instanceof EscrowCluster) || request.getParameter(BROKER) != null;
   }
 
-  /** The name of the current request's broker, if there are others. */
+  /**
+   * Returns the name of the current request's broker if the cluster has several brokers.
+   */
   Optional<String> oneOfSeveral() {
     return Optional.ofNullable(request.getParameter(BROKER))
         .filter(_ ->
             lifecycle.require() instanceof EscrowCluster cluster && cluster.brokers().size() > 1);
   }
 
-  /** Whether a consumer group is that of a stream application; whoever sees the group may know. */
+  /**
+   * Whether a consumer group belongs to a stream application. Any caller that may see the group may know this.
+   */
   boolean isStreamApplication(String group) {
     return !broker().streams().inputs(group).isEmpty();
   }
@@ -86,6 +94,6 @@ public record Doors(NodeLifecycle lifecycle, HttpServletRequest request, RestCal
                 HttpStatus.SERVICE_UNAVAILABLE,
                 "NOT_SERVING",
                 "Broker " + name + " has just left this server",
-                "Ask again."));
+                "Retry the request."));
   }
 }

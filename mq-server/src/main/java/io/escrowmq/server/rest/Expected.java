@@ -2,17 +2,23 @@ package io.escrowmq.server.rest;
 
 import org.jspecify.annotations.Nullable;
 
-/** The number that the author of a change saw in a preview: more than that is not lost. */
+/**
+ * Ensures that a change loses no more messages than the number that the caller saw in its preview.
+ */
 final class Expected {
 
   private Expected() {}
 
-  /** Refuses a change of a topic that would lose more unread messages than its author knows. */
+  /**
+   * Rejects a topic change that would lose more unread messages than the caller expects.
+   */
   static void require(@Nullable Long expected, TopicController.TopicLoss loss) {
-    require(expected, loss.unread(), "messages that a group did not get yet");
+    require(expected, loss.unread(), "messages that a group has not received yet");
   }
 
-  /** The number in a request; null for what is none, which controllers refuse. */
+  /**
+   * Parses the request parameter. Returns null if it is not a number, which the controllers then reject.
+   */
   static @Nullable Long parse(String text) {
     try {
       return Long.valueOf(text);
@@ -22,10 +28,9 @@ final class Expected {
   }
 
   /**
-   * Refuses a change that would lose more than its author knows.
-   *
-   * @param expected absent if the author does not care
-   * @param what is lost, for example {@code messages that nobody read}
+   * Rejects a change that would lose more than the caller expects.
+   * @param expected the limit; null for no limit
+   * @param what a description of the lost items, for example {@code unread messages}
    */
   static void require(@Nullable Long expected, long lost, String what) {
     if (expected != null && lost > expected) {
@@ -33,7 +38,7 @@ final class Expected {
           "MORE_THAN_EXPECTED",
           "Nothing was changed: it would lose %s %s, and %s were expected"
               .formatted(lost, what, expected),
-          "Look at the preview again, and confirm the new number.");
+          "Run the preview again, and confirm the new number.");
     }
   }
 }

@@ -6,8 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a controller that every known user may ask: the broker's services say what each may do. All
- * others are for super users.
+ * Marks a controller that every authenticated user may call; the broker's services enforce each user's permissions. All other controllers require an operator's role, see {@link Needs}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -23,19 +23,20 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Consumer groups: who is in them, and how far they are. */
+/**
+ * Consumer groups with their members and their progress.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/groups")
 record GroupController(Doors doors) {
 
   /**
-   * Which groups are wanted.
-   *
-   * @param limit most groups of an answer, 1 to 500; all if absent
-   * @param cursor what the previous answer gave
-   * @param search part of a group's name, letter case ignored
-   * @param sort {@code name}, or {@code lag} for those first that are furthest behind
+   * The filter for groups.
+   * @param limit the maximum number of groups in a response, 1 to 500; all if absent
+   * @param cursor the cursor from the previous response
+   * @param search a case-insensitive substring of the group's name
+   * @param sort {@code name}, or {@code lag} for the largest lag first
    */
   record Question(
       @Nullable Integer limit,
@@ -44,13 +45,11 @@ record GroupController(Doors doors) {
       @Nullable String sort) {}
 
   /**
-   * A group and its live members.
-   *
-   * @param lag messages that the group did not get yet, or failed at and gets again: in all queues
-   *     that it has an offset for, and on their way to another attempt
-   * @param lagMs how old the oldest message is that it has yet to get; only with {@code limit}
-   * @param waitingForRetry how many failed and wait for another attempt; only with {@code limit}
-   * @param cause why it is behind; only with {@code limit}
+   * A group and its connected members.
+   * @param lag the unread messages in all queues in which the group has an offset, plus the messages that wait for a retry
+   * @param lagMs the age of the oldest unread message; only with {@code limit}
+   * @param waitingForRetry the number of failed messages that wait for a retry; only with {@code limit}
+   * @param cause the cause of the lag; only with {@code limit}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record GroupView(
@@ -63,19 +62,17 @@ record GroupController(Doors doors) {
 
   /**
    * A list of groups.
-   *
-   * @param total all that match the search
-   * @param nextCursor where to go on; absent at the end
+   * @param total the number of groups that match the search
+   * @param nextCursor the cursor of the next page; absent on the last page
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Groups(List<GroupView> groups, @Nullable Integer total, @Nullable String nextCursor) {}
 
   /**
-   * Where the group is in a queue.
-   *
-   * @param committed offset of the next message that it gets
-   * @param maxOffset offset of the next message that comes
-   * @param lagMs how old the oldest message is that it has yet to get; absent if there is none
+   * A group's progress in one queue.
+   * @param committed the offset of the next message that the group receives
+   * @param maxOffset the offset of the next message that is stored
+   * @param lagMs the age of the oldest unread message; absent if there is none
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record QueueLag(
@@ -83,15 +80,12 @@ record GroupController(Doors doors) {
 
   /**
    * A group with its queues.
-   *
    * @param lag as in {@link GroupView}
-   * @param lagMs how old the oldest message is that it has yet to get
-   * @param waitingForRetry how many failed and wait for another attempt
-   * @param cause why it is behind
-   * @param sharedClientIds ids of members that several live clients use: each of them gets all
-   *     messages of the others
-   * @param streamApplication true if it only shows where the stream application of this name is in
-   *     its inputs: it can be neither moved nor deleted
+   * @param lagMs the age of the oldest unread message
+   * @param waitingForRetry the number of failed messages that wait for a retry
+   * @param cause the cause of the lag
+   * @param sharedClientIds the client ids that several connected clients use; each of those clients receives all messages of the others
+   * @param streamApplication true if the group only mirrors the input positions of the stream application of this name; such a group cannot be reset or deleted
    */
   record GroupDetails(
       String name,
@@ -105,7 +99,9 @@ record GroupController(Doors doors) {
       List<QueueLag> queues,
       boolean streamApplication) {}
 
-  /** All groups, or a part of the list. */
+  /**
+   * Lists all groups, or one page of them.
+   */
   @GetMapping
   Groups list(Question question) {
     boolean byLag = byLag(question.sort());
@@ -131,7 +127,9 @@ record GroupController(Doors doors) {
         page.nextCursor());
   }
 
-  /** Greater lags have smaller keys. */
+  /**
+   * Returns a key that sorts larger lags first.
+   */
   private static String lagKey(long behind, String name) {
     return String.format(Locale.ROOT, "%019d %s", Long.MAX_VALUE - behind, name);
   }
@@ -142,7 +140,7 @@ record GroupController(Doors doors) {
       case "lag" -> true;
       default ->
           throw ApiException.invalid(
-              "Groups are not sorted by '" + sort + "'", "Use sort=name or sort=lag.");
+              "Groups cannot be sorted by '" + sort + "'", "Use sort=name or sort=lag.");
     };
   }
 
@@ -160,7 +158,9 @@ record GroupController(Doors doors) {
     return sinceMs.isPresent() ? Math.max(0, nowMs - sinceMs.getAsLong()) : 0;
   }
 
-  /** A group, its members, and where it is in each queue. */
+  /**
+   * Describes a group, its members, and its progress in each queue.
+   */
   @GetMapping("/{name}")
   GroupDetails describe(@PathVariable String name) {
     if (doors.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {

@@ -25,21 +25,21 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** What operators change about consumer groups. */
+/**
+ * Operators' changes to consumer groups.
+ */
 @RestController
 @Needs(Role.OPERATE)
 @RequestMapping("/api/v1/groups/{name}")
 record GroupWriteController(Doors doors, RestCaller caller) {
 
   /**
-   * Where a group shall go on in a topic.
-   *
-   * @param to {@code EARLIEST} for all messages that are there, {@code LATEST} for none of them,
-   *     {@code TIME} for those stored at {@code at} or later
-   * @param at a time like {@code 2026-12-01T00:00:00Z}
-   * @param preview true to change nothing and hear what it would mean
-   * @param expected most messages that may be skipped, as {@code skipped} of the preview
-   * @param reason why; kept in the audit log
+   * A request to reset a group's offsets in a topic.
+   * @param to {@code EARLIEST} to consume all retained messages, {@code LATEST} to skip them all, {@code TIME} to consume those stored at {@code at} or later
+   * @param at a time such as {@code 2026-12-01T00:00:00Z}
+   * @param preview true to report the effect without changing anything
+   * @param expected the maximum number of messages that may be skipped, as in {@code skipped} of the preview
+   * @param reason the reason, which is kept in the audit log
    */
   record Reset(
       @Nullable String topic,
@@ -50,18 +50,21 @@ record GroupWriteController(Doors doors, RestCaller caller) {
       @Nullable String reason) {}
 
   /**
-   * What a reset means.
-   *
+   * The effect of a reset.
    * @param applied false for a preview
-   * @param again messages that the group had and gets again
-   * @param skipped messages that it did not get yet and will not get
+   * @param again the number of consumed messages that the group receives again
+   * @param skipped the number of unread messages that the group will not receive
    */
   record Moved(boolean applied, long again, long skipped, List<QueueMove> queues) {}
 
-  /** Offsets of the next message that the group gets of a queue, before and after. */
+  /**
+   * The offset of the group's next message in a queue, before and after the reset.
+   */
   record QueueMove(int queue, long from, long to) {}
 
-  /** Moves the group in a topic. Members that are online are told, and go on there. */
+  /**
+   * Resets the group's offsets in a topic. Connected members are notified and continue from the new offsets.
+   */
   @PostMapping("/offset-resets")
   Moved reset(@PathVariable String name, @RequestBody Reset wish) {
     String topic = wish.topic();
@@ -89,7 +92,7 @@ record GroupWriteController(Doors doors, RestCaller caller) {
     boolean applied = !Boolean.TRUE.equals(wish.preview());
     if (applied) {
       caller.because(wish.reason());
-      Expected.require(wish.expected(), skipped, "messages that " + name + " did not get yet");
+      Expected.require(wish.expected(), skipped, "messages that " + name + " has not received yet");
       groups().progress().move(name, offsets);
       groups().progress().announce(name, topic, offsets);
     }
@@ -112,29 +115,26 @@ record GroupWriteController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * A change that loses something.
-   *
-   * @param preview true to change nothing and hear what it would mean
-   * @param expected most messages that may be lost, as {@code messages} of the preview
-   * @param reason why; kept in the audit log
+   * The options of a deletion.
+   * @param preview true to report the effect without changing anything
+   * @param expected the maximum number of messages that may be lost, as in {@code messages} of the preview
+   * @param reason the reason, which is kept in the audit log
    */
   record Deletion(@Nullable Boolean preview, @Nullable Long expected, @Nullable String reason) {}
 
   /**
-   * What is lost with a group.
-   *
-   * @param messages the failed ones, which are lost: dead letters and those that wait
-   * @param deadLetters messages that it failed at for good
-   * @param waitingForRetry messages that it failed at and would get again
-   * @param unread messages that it did not get yet; they stay in their topics
-   * @param members who has to be stopped first
+   * The effect of deleting a group.
+   * @param messages the number of messages that are lost: dead letters plus messages that wait for a retry
+   * @param deadLetters the number of messages that failed permanently
+   * @param waitingForRetry the number of failed messages that would be redelivered
+   * @param unread the number of messages that the group has not received yet; they stay in their topics
+   * @param members the members that must be stopped first
    */
   record GroupLoss(
       long messages, long deadLetters, long waitingForRetry, long unread, List<String> members) {}
 
   /**
-   * Deletes a group that nobody consumes in, with its dead letters and what waits for another
-   * attempt, and forgets how far it was.
+   * Deletes a group that has no members, together with its dead letters, its pending retries and its offsets.
    */
   @DeleteMapping
   ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion wish) {
@@ -151,7 +151,7 @@ record GroupWriteController(Doors doors, RestCaller caller) {
     if (!members.isEmpty()) {
       throw ApiException.conflict(
           "GROUP_IN_USE",
-          "Group " + name + " has members, who would make it anew: " + String.join(", ", members),
+          "Group " + name + " has members, which would create it again: " + String.join(", ", members),
           "Stop them first.");
     }
     Expected.require(wish.expected(), deadLetters + waiting, "failed messages of " + name);
@@ -168,13 +168,15 @@ record GroupWriteController(Doors doors, RestCaller caller) {
     return messages;
   }
 
-  /** Also for a preview: nobody is asked to confirm what the broker would refuse. */
+  /**
+   * Also runs for a preview, so that no operator is asked to confirm a change that the broker would reject.
+   */
   private void requireGroup(String name) {
     if (doors.isStreamApplication(name)) {
       throw ApiException.conflict(
           "GROUP_OF_STREAM",
           "Group " + name + " is a stream application, whose positions belong to its state",
-          "To forget both: './mq streams reset " + name + "'.");
+          "To delete both: './mq streams reset " + name + "'.");
     }
     if (doors.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
       throw NotFound.group(name);

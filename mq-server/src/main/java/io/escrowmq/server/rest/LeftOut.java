@@ -14,22 +14,24 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Says in an answer that it lacks something, because the caller may not see it: each answer that is
- * an object gets the member {@code leftOut} with the reason.
- *
- * @param current stands for the request that the current thread works on
+ * Marks a response that omits data because the caller may not see it: every response that is a JSON object gets the member {@code leftOut} with the reason.
+ * @param current a proxy for the current thread's request
  */
 @RestControllerAdvice
 record LeftOut(HttpServletRequest current, JsonMapper json) implements ResponseBodyAdvice<Object> {
 
   static final String MEMBER = "leftOut";
 
-  /** For answers that are written while they are read. */
+  /**
+   * The header that replaces the member in streamed responses.
+   */
   static final String HEADER = "EscrowMQ-Left-Out";
 
   private static final String REASON = "io.escrowmq.left-out";
 
-  /** The first reason of a request. Thread-safe. */
+  /**
+   * Holds the first reason that was recorded for a request. Thread-safe.
+   */
   static final class Reason {
 
     private volatile @Nullable String text;

@@ -14,24 +14,31 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Figures as they come, as server-sent events. */
+/**
+ * Streams live metrics as server-sent events.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/live")
 final class LiveController {
 
-  /** Each holds a connection. */
+  /**
+   * Each watcher holds a connection.
+   */
   private static final int MOST_WATCHERS = 500;
 
-  /** Then the client connects again, by itself, and is asked again who it is. */
+  /**
+   * After this time the stream ends. The client reconnects automatically and is authenticated again.
+   */
   private static final Duration LONGEST = Duration.ofMinutes(10);
 
-  /** Proxies end a connection on which nothing comes for a minute. */
+  /**
+   * Proxies close a connection that is idle for a minute.
+   */
   private static final Duration LONGEST_SILENCE = Duration.ofSeconds(15);
 
   /**
-   * With {@code no} nginx hands on each event at once instead of some kilobytes together (source:
-   * ngx_http_upstream.c).
+   * With the value {@code no}, nginx forwards each event immediately instead of buffering several kilobytes (source: ngx_http_upstream.c).
    */
   static final String BUFFERING = "X-Accel-Buffering";
 
@@ -45,8 +52,7 @@ final class LiveController {
   }
 
   /**
-   * An event {@code history} with the points of the last ten minutes, then every two seconds an
-   * event {@code point}.
+   * Streams an event {@code history} with the points of the last ten minutes, then an event {@code point} every two seconds.
    */
   @GetMapping
   void live(HttpServletResponse response) throws IOException {
@@ -54,7 +60,7 @@ final class LiveController {
       throw new ApiException(
           HttpStatus.TOO_MANY_REQUESTS,
           "TOO_MANY_WATCHERS",
-          MOST_WATCHERS + " others watch the live figures",
+          MOST_WATCHERS + " other clients are already watching the live metrics",
           "Close some pages, or read /actuator/prometheus.");
     }
     try {

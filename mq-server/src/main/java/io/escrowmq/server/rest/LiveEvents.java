@@ -10,15 +10,21 @@ import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes figures as server-sent events while they come. For one thread. */
+/**
+ * Writes data points as server-sent events as they arrive. Not thread-safe.
+ */
 record LiveEvents(History history, OutputStream out) {
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** What the first event has. */
+  /**
+   * The payload of the first event.
+   */
   record Points(List<LivePoint> points) {}
 
-  /** Until nothing comes any more; after a silence a comment says that the connection is alive. */
+  /**
+   * Writes events until the history ends or the maximum duration has passed. While there are no new points, writes a comment at each interval to keep the connection alive.
+   */
   void write(Duration longest, Duration silence) throws IOException, InterruptedException {
     History.Part part = history.all();
     event("history", new Points(part.points()));

@@ -45,7 +45,9 @@ public interface MergeFunction {
    * listed object gets the member {@code broker}.
    */
   final class ConcatenatedPages implements MergeFunction {
-    /** Between a broker's name and its cursor; names of brokers do not have it. */
+    /**
+     * Separates a broker's name from its cursor. Broker names do not contain this character.
+     */
     private static final char IN_CURSOR = '~';
 
     private static final String NEXT = "nextCursor";
@@ -74,7 +76,7 @@ public interface MergeFunction {
       if (number < 0) {
         return BrokerResponse.of(
             ApiException.invalid(
-                "'cursor' is not one that this API gave", "Begin anew without it."));
+                "'cursor' was not issued by this API", "Start again without it."));
       }
       BrokerResponse response = fetch.apply(broker, text.substring(end + 1));
       if (!response.ok()) {
@@ -96,7 +98,9 @@ public interface MergeFunction {
 
   /** For a change that every broker applies. */
   final class ReplicatedChange implements MergeFunction {
-    /** A refusal is worth more attention than a success, and that more than "exists already". */
+    /**
+     * Merges the brokers' responses. A rejection takes precedence over a success, and a success over "already exists".
+     */
     @Override
     public BrokerResponse merge(ScatterGather request) {
       Map<String, BrokerResponse> answers = request.sendToAll(Map.of());
@@ -120,7 +124,7 @@ public interface MergeFunction {
       return worst.explained(
           (done.isEmpty() ? "Done nowhere: " : "Done by " + String.join(", ", done) + " only: ")
               + detail,
-          " Then repeat the request: who has done it already does it no second time.");
+          " Then repeat the request: brokers that have already applied it do not apply it" + " again.");
     }
   }
 }

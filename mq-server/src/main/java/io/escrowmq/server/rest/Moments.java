@@ -4,12 +4,16 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Times in requests: ISO-8601, or milliseconds since the epoch. */
+/**
+ * Parses times in requests: ISO-8601, or milliseconds since the epoch.
+ */
 public final class Moments {
 
   private Moments() {}
 
-  /** In milliseconds since the epoch; the name is that of the parameter, for the refusal. */
+  /**
+   * Returns the time in milliseconds since the epoch. The name of the parameter is used in the error message.
+   */
   public static long ms(String name, @Nullable String text, long otherwise) {
     if (text == null || text.isBlank()) {
       return otherwise;
@@ -20,7 +24,7 @@ public final class Moments {
           : Instant.parse(text).toEpochMilli();
     } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
       throw ApiException.invalid(
-          "'" + name + "' is no time: " + text,
+          "'" + name + "' is not a time: " + text,
           "Write it like 2026-11-23T08:30:00Z, or in milliseconds since 1970.");
     }
   }

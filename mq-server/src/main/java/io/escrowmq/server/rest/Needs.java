@@ -7,8 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The role that an operator's route takes: on a method, or on a controller for all its methods that
- * say nothing else. A route that nobody thought about is for {@link Role#ADMIN}.
+ * Declares the role that an operator route requires. On a controller, it applies to all methods without their own annotation. An unannotated route requires {@link Role#ADMIN}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})

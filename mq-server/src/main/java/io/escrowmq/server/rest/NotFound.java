@@ -1,6 +1,8 @@
 package io.escrowmq.server.rest;
 
-/** What is not there, said the same way everywhere. */
+/**
+ * Creates the errors for missing resources, so that all routes word them the same way.
+ */
 public final class NotFound {
 
   private NotFound() {}

@@ -10,13 +10,17 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Whether all is well, and if not, what to do. */
+/**
+ * Reports the broker's condition and the actions that are needed.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/overview")
 record OverviewController(Doors doors, NodeLifecycle lifecycle, CertificateWatch certificates) {
 
-  /** What needs somebody, the urgent things first. */
+  /**
+   * Lists the conditions that need an operator's attention, most urgent first.
+   */
   @GetMapping
   Overview overview() {
     return Inspection.of(

@@ -10,10 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a list.
- *
- * @param total entries of the whole list, as far as they match the search
- * @param nextCursor where to go on; null if that was all
+ * One page of a list.
+ * @param total the number of entries in the whole list that match the search
+ * @param nextCursor the cursor of the next page; null on the last page
  */
 record Page<T>(List<T> entries, int total, @Nullable String nextCursor) {
 
@@ -22,15 +21,16 @@ record Page<T>(List<T> entries, int total, @Nullable String nextCursor) {
   static final int MOST = 500;
 
   /**
-   * What of a list is wanted.
-   *
-   * @param limit most entries
+   * The parameters of a page.
+   * @param limit the maximum number of entries
    * @param after the key after which the page begins; empty for the first page
-   * @param search part of a name in small letters; empty for all
+   * @param search a lowercase substring of the name; empty to match all
    */
   record Wish(int limit, String after, String search) {
 
-    /** As a request says it. */
+    /**
+     * Validates and parses the parameters of a request.
+     */
     static Wish of(int limit, @Nullable String cursor, @Nullable String search) {
       if (limit < 1 || limit > MOST) {
         throw invalid("'limit' is 1 to " + MOST + ", not " + limit);
@@ -42,16 +42,15 @@ record Page<T>(List<T> entries, int total, @Nullable String nextCursor) {
       try {
         return new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8);
       } catch (IllegalArgumentException e) {
-        throw invalid("'cursor' is not one that this API gave");
+        throw invalid("'cursor' was not issued by this API");
       }
     }
   }
 
   /**
-   * The part of a list that is wanted.
-   *
-   * @param name what the search looks at
-   * @param key unique; the order of the list
+   * Returns the requested page of a list.
+   * @param name returns the text that the search matches
+   * @param key returns a unique key, by which the list is sorted
    */
   static <T> Page<T> of(
       Collection<T> all, Wish wish, Function<T, String> name, Function<T, String> key) {
@@ -77,7 +76,9 @@ record Page<T>(List<T> entries, int total, @Nullable String nextCursor) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /** Whether a text is part of the name, letter case ignored. */
+  /**
+   * Whether the name contains the search text, ignoring case.
+   */
   static boolean matches(String name, @Nullable String search) {
     return search == null
         || search.isEmpty()
@@ -90,6 +91,6 @@ record Page<T>(List<T> entries, int total, @Nullable String nextCursor) {
 
   private static ApiException invalid(String text) {
     return ApiException.invalid(
-        text, "Begin without 'cursor', and go on with the 'nextCursor' of each answer.");
+        text, "Start without 'cursor', and continue with the 'nextCursor' of each response.");
   }
 }

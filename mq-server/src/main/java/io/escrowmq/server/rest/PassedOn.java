@@ -33,23 +33,23 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * A request that another server of the cluster passed on comes from the client's own address, for
- * {@link HttpServletRequest#getRemoteAddr} and so for rights, audit and log-ins. The other server
- * says the address in a header, with a code under a key that only servers on the same store have.
- * The code is about this request, its user and a time: it is of no use for another. From anybody
- * else the header means nothing.
+ * Restores the client's address in a request that another server of the cluster forwarded, for {@link HttpServletRequest#getRemoteAddr} and therefore for permissions, audit and logins. The forwarding server sends the address in a header, with an HMAC under a key that only servers on the same store have. The HMAC covers the request's method, path, query and credentials and a timestamp, so it cannot be reused for a request that differs in these. A header without a valid HMAC is ignored.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 5)
 final class PassedOn extends OncePerRequestFilter {
 
-  /** {@code address time code}, the time in milliseconds since the epoch. */
+  /**
+   * The header's value is {@code address time code}, with the time in milliseconds since the epoch.
+   */
   static final String HEADER = "EscrowMQ-Client-Address";
 
   private static final Logger log = LoggerFactory.getLogger(PassedOn.class);
   private static final String ALGORITHM = "HmacSHA256";
 
-  /** The clocks of servers may differ. */
+  /**
+   * The validity of a header, which allows for clock skew between servers.
+   */
   private static final long VALID_MS = Duration.ofMinutes(5).toMillis();
 
   private final NodeLifecycle lifecycle;
@@ -71,7 +71,9 @@ final class PassedOn extends OncePerRequestFilter {
         response);
   }
 
-  /** What to say to the server of a broker about who asks; empty if it could not believe it. */
+  /**
+   * Returns the header that identifies the client to the broker's server, or empty if the shared key is unavailable.
+   */
   Optional<String> header(
       EscrowCluster cluster, String broker, HttpServletRequest request, URI passedTo) {
     String address = InetAddress.ofLiteral(request.getRemoteAddr()).getHostAddress();
@@ -120,7 +122,7 @@ final class PassedOn extends OncePerRequestFilter {
       read.ifPresent(key -> keys.put(broker, key));
       return read;
     } catch (StorageException e) {
-      log.warn("the client's address cannot be passed on or believed: {}", e.getMessage());
+      log.warn("the client's address cannot be forwarded or verified: {}", e.getMessage());
       return Optional.empty();
     }
   }
@@ -146,11 +148,13 @@ final class PassedOn extends OncePerRequestFilter {
       mac.init(new SecretKeySpec(key, ALGORITHM));
       return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has " + ALGORITHM, e);
+      throw new IllegalStateException("the Java runtime lacks the required algorithm " + ALGORITHM, e);
     }
   }
 
-  /** The request as if it had come straight from the client. */
+  /**
+   * Presents the request as if it came directly from the client.
+   */
   private static final class FromClient extends HttpServletRequestWrapper {
 
     private final String address;

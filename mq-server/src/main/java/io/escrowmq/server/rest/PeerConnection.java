@@ -9,15 +9,14 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * How this server talks to the REST API of the others that share its store: with TLS if its own API
- * has it, for the servers of a cluster are set up alike. Then it trusts whom {@code
- * server.ssl.trust-certificate} names, or whom the JVM trusts, and shows its own certificate to who
- * asks for one.
+ * Provides the HTTP client for the REST APIs of the other servers that share the store. The client uses TLS if this server's API does, because the servers of a cluster are configured alike. With TLS it trusts {@code server.ssl.trust-certificate}, or the JVM's trust store, and presents this server's certificate on request.
  */
 @Component
 final class PeerConnection {
 
-  /** For a connection. */
+  /**
+   * The timeout for connecting, and for a forwarded request.
+   */
   static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private final HttpEndpoint own;
@@ -27,18 +26,24 @@ final class PeerConnection {
     this.own = own;
   }
 
-  /** {@code http} or {@code https}. */
+  /**
+   * Returns {@code http} or {@code https}.
+   */
   String scheme() {
     return own.scheme();
   }
 
-  /** The next request is sent with the renewed certificate. */
+  /**
+   * Discards the client, so that the next request uses the renewed certificate.
+   */
   @EventListener
   synchronized void renewed(CertificateRenewed event) {
     http = null;
   }
 
-  /** Made by its first use: a server that has no others needs none. */
+  /**
+   * Returns the client, which is created on first use because a server without peers needs none.
+   */
   synchronized HttpClient http() {
     HttpClient made = http;
     if (made == null) {

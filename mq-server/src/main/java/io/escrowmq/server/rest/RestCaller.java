@@ -15,43 +15,54 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Who makes the current request, as the package {@code guard} found out, and why.
- *
- * @param request stands for the one that the current thread works on
+ * The caller of the current request, as authenticated by the package {@code guard}, and the reason that the caller gave.
+ * @param request a proxy for the current thread's request
  */
 @Component
 public record RestCaller(HttpServletRequest request) {
 
-  /** Where a log-in leaves its user. */
+  /**
+   * The request attribute with the authenticated user.
+   */
   public static final String PRINCIPAL = "io.escrowmq.principal";
 
-  /** Where the name is left that a request gives for itself. */
+  /**
+   * The request attribute with the operator name that the request supplies.
+   */
   public static final String NAMED = "io.escrowmq.operator";
 
-  /** Where the reason is left that is in a request's body. */
+  /**
+   * The request attribute with the reason from the request's body.
+   */
   public static final String REASON = "io.escrowmq.reason";
 
   private static final Pattern NAME =
       Pattern.compile("[^@\\s\\p{Cntrl}]{1,60}@[^@\\s\\p{Cntrl}]{1,60}");
 
-  /** The caller; nobody where nobody is asked. */
+  /**
+   * Returns the caller, which is anonymous if the server does not authenticate users.
+   */
   Caller current() {
     return request.getAttribute(PRINCIPAL) instanceof Principal user
         ? Caller.of(user, address(), LeftOut.Reason.of(request)::note)
         : Caller.NOBODY;
   }
 
-  /** Whether an entry keeps the caller from something about topics. */
+  /**
+   * Whether a deny entry restricts the caller's access to topics.
+   */
   public boolean isDeniedTopics() {
     return current().user().filter(Principal::isDeniedTopics).isPresent();
   }
 
-  /** For an answer that is written while it is read: says before that it may lack something. */
+  /**
+   * Opens a streamed response, and announces in a header if the response may omit data.
+   */
   Writer longAnswer(HttpServletResponse response, String type) throws IOException {
     response.setContentType(type);
     response.setCharacterEncoding(StandardCharsets.UTF_8);
     if (isDeniedTopics()) {
-      response.setHeader(LeftOut.HEADER, "what is about topics that an entry denies " + identity());
+      response.setHeader(LeftOut.HEADER, "data of topics that an entry denies " + identity());
     }
     return new BufferedWriter(
         new OutputStreamWriter(response.getOutputStream(), StandardCharsets.UTF_8));
@@ -61,17 +72,17 @@ public record RestCaller(HttpServletRequest request) {
     return InetAddress.ofLiteral(request.getRemoteAddr());
   }
 
-  /** Who asks, for audit records: the user where one is asked for, and the address. */
+  /**
+   * Returns the caller's identity for audit records: the authenticated user, if any, and the address.
+   */
   public String identity() {
     String address = "rest@" + request.getRemoteAddr();
     return current().user().map(user -> user.name() + ", " + address).orElse(address);
   }
 
   /**
-   * Who decides by hand: the user that was authenticated; where nobody is, the name that the
-   * request gives.
-   *
-   * @param named as the request says, for example {@code ann@desk-7}
+   * Returns the operator of a manual decision: the authenticated user or, without authentication, the name that the request gives.
+   * @param named the name in the request, for example {@code ann@desk-7}
    */
   public String operator(@Nullable String named) {
     if (request.getAttribute(PRINCIPAL) instanceof Principal user) {
@@ -84,7 +95,7 @@ public record RestCaller(HttpServletRequest request) {
     }
     if (named == null || !NAME.matcher(named).matches()) {
       throw ApiException.invalid(
-          "A decision by hand needs to know who makes it, and this server does not ask its users",
+          "A manual decision must name its operator, because this server does not" + " authenticate users",
           "Send 'operator' as name@host, for example {\"operator\":\"ann@desk-7\","
               + "\"reason\":\"ticket 7\"}.");
     }
@@ -93,8 +104,7 @@ public record RestCaller(HttpServletRequest request) {
   }
 
   /**
-   * Says why the current request changes something, if its body does. The parameter {@code reason}
-   * counts by itself.
+   * Records the reason from the request's body for the current change. A query parameter {@code reason} is recorded automatically.
    */
   public void because(@Nullable String reason) {
     if (reason != null) {

@@ -16,9 +16,8 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import org.springframework.web.util.ServletRequestPathUtils;
 
 /**
- * What the controllers say about the route of a request, before it gets to them.
- *
- * @param mappings asked when the first request comes: filters are made before them
+ * Resolves the route of a request from the controllers' annotations, before the request reaches them.
+ * @param mappings resolved at the first request, because filters are created before the mappings
  */
 @Component
 record Routes(ObjectProvider<RequestMappingHandlerMapping> mappings) {
@@ -48,9 +47,11 @@ record Routes(ObjectProvider<RequestMappingHandlerMapping> mappings) {
     }
   }
 
-  /** The route of a request; what is no part of the REST API is this server's own business. */
+  /**
+   * Returns the route of a request. Requests outside the REST API are handled by this server.
+   */
   Route of(HttpServletRequest request) {
-    var _ = ServletRequestPathUtils.parseAndCache(request); // matching needs it in the request
+    var _ = ServletRequestPathUtils.parseAndCache(request); // matching requires the parsed path in the request
     return mappings.stream()
         .flatMap(mapping -> mapping.getHandlerMethods().entrySet().stream())
         .filter(route -> route.getValue().getBeanType().isAnnotationPresent(RestController.class))

@@ -32,21 +32,18 @@ import org.springframework.web.bind.annotation.RestController;
 record StreamController(Doors doors, RestCaller caller) {
 
   /**
-   * Stream applications, in the order of their names.
-   *
-   * @param silent brokers whose parts are missing from all figures
+   * Stream applications, sorted by name.
+   * @param silent the brokers that did not respond, whose parts are missing from all values
    */
   record Applications(List<StreamSummary> applications, List<SilentBroker> silent) {}
 
   /**
-   * Which parked tasks shall go on, and how.
-   *
-   * @param task like {@code payments@3} or {@code @3}; absent for all
-   * @param skip true gives up the event if it fails again, or the messages that are missing; else
-   *     the task is parked again if it fails
-   * @param origin with {@code task}: nothing is done unless it is still parked at this
-   * @param preview true to change nothing and hear which tasks it would be
-   * @param reason why; kept in the audit log
+   * A request to resume parked tasks.
+   * @param task a task such as {@code payments@3} or {@code @3}; absent for all tasks
+   * @param skip true to skip the event if it fails again, or to skip missing messages; otherwise a task that fails is parked again
+   * @param origin with {@code task}: resume the task only if it is still parked at this origin
+   * @param preview true to list the affected tasks without changing anything
+   * @param reason the reason, which is kept in the audit log
    */
   record Resume(
       @Nullable String task,
@@ -56,40 +53,36 @@ record StreamController(Doors doors, RestCaller caller) {
       @Nullable String reason) {}
 
   /**
-   * The tasks that go on.
-   *
+   * The resumed tasks.
    * @param applied false for a preview
-   * @param tasks none if nothing was parked
-   * @param silent brokers whose tasks may still be parked
+   * @param tasks the tasks; empty if none was parked
+   * @param silent the brokers that did not respond, whose tasks may still be parked
    */
   record Resumed(boolean applied, List<Freed> tasks, List<SilentBroker> silent) {}
 
   /**
    * A task that was parked.
-   *
-   * @param origin at what; absent if it was parked a moment ago, or its topic is no longer read
+   * @param origin the origin of the event at which the task was parked; absent if the task was parked a moment ago, or if its topic is no longer read
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Freed(String name, String broker, @Nullable String origin) {}
 
   /**
-   * A wish to forget an application.
-   *
-   * @param preview true to change nothing and hear what would be lost
-   * @param reason why; kept in the audit log
+   * A request to reset an application.
+   * @param preview true to report the loss without changing anything
+   * @param reason the reason, which is kept in the audit log
    */
   record Reset(@Nullable Boolean preview, @Nullable String reason) {}
 
   /**
-   * What is lost with an application.
-   *
+   * The state that a reset deletes.
    * @param applied false for a preview
-   * @param brokers those that had a part of it
+   * @param brokers the brokers that had a part of the application
    */
   record Forgotten(boolean applied, long stateRows, long stateBytes, List<String> brokers) {}
 
   /**
-   * Stream applications: whether each keeps up. Without {@code broker}, of all brokers together.
+   * Lists the stream applications and whether each keeps up. Without {@code broker}, the data of all brokers is combined.
    */
   @GetMapping
   @MergedBy(StreamResponses.ListMerge.class)
@@ -99,7 +92,7 @@ record StreamController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * A stream application with its steps and tasks. Without {@code broker}, of all brokers together.
+   * Describes a stream application with its steps and tasks. Without {@code broker}, the data of all brokers is combined.
    */
   @GetMapping("/{name}")
   @MergedBy(StreamResponses.DetailsMerge.class)
@@ -108,8 +101,7 @@ record StreamController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Lets parked tasks go on. Without {@code broker} on all brokers; but to skip with a task whose
-   * name is parked on several of them, name one.
+   * Resumes parked tasks. Without {@code broker}, applies to all brokers. To skip an event of a task whose name is parked on several brokers, name one broker.
    */
   @Needs(Role.OPERATE)
   @PostMapping("/{name}/resume")
@@ -142,12 +134,14 @@ record StreamController(Doors doors, RestCaller caller) {
         List.of());
   }
 
-  /** Empty for all. An empty name in a request is a mistake, not a wish to skip everywhere. */
+  /**
+   * Returns the task's name, or an empty string for all tasks. An empty name in a request is rejected, so that a mistake cannot skip events in every task.
+   */
   private static String task(String name, StreamPart part, Resume wish) {
     String task = wish.task();
     if (task == null && wish.origin() != null) {
       throw ApiException.invalid(
-          "'origin' is about one task, and the request names none", "Add 'task'.");
+          "'origin' applies to one task, but the request names none", "Add 'task'.");
     }
     if (task != null && !part.has(task)) {
       throw ApiException.notFound(
@@ -162,9 +156,7 @@ record StreamController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Forgets an application's state and positions together; its results stay. Refused, also as a
-   * preview, while an instance runs or a broker does not answer. With {@code broker} only that
-   * broker's part is forgotten, and no instance starts until the others are too.
+   * Deletes an application's state together with its positions. Its results are kept. The request, including a preview, is rejected while an instance is running or a broker does not respond. With {@code broker}, only that broker's part is deleted, and no instance can start until the other parts are deleted too.
    */
   @Needs(Role.OPERATE)
   @PostMapping("/{name}/reset")

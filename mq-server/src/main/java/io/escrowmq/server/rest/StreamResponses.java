@@ -36,13 +36,17 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
     return !answer.ok() && List.of(NOT_FOUND, TASK_NOT_FOUND).contains(answer.text("code"));
   }
 
-  /** A server of an earlier release does not know the route, and so says nothing either. */
+  /**
+   * Whether the broker gave no usable response. This includes a server of an earlier release, which does not know the route.
+   */
   private static boolean isSilent(BrokerResponse answer) {
     return answer.status() >= HttpStatus.INTERNAL_SERVER_ERROR.value()
         || (answer.status() == HttpStatus.NOT_FOUND.value() && !lacksIt(answer));
   }
 
-  /** A refusal of any broker, or why none has anything to say. */
+  /**
+   * Returns the rejection of any broker or, if no broker succeeded, the most relevant error.
+   */
   Optional<BrokerResponse> failure() {
     List<BrokerResponse> failed = answers.values().stream().filter(it -> !it.ok()).toList();
     Optional<BrokerResponse> refusal =
@@ -51,7 +55,7 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
       return refusal;
     }
     return failed.stream()
-        .filter(StreamResponses::isSilent) // perhaps it is there
+        .filter(StreamResponses::isSilent) // that broker may have the application
         .findFirst()
         .or(() -> failed.stream().filter(it -> it.text("code").equals(TASK_NOT_FOUND)).findFirst())
         .or(() -> failed.stream().findFirst());
@@ -123,7 +127,7 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
         return preview.failure().get();
       }
       String task = Objects.requireNonNullElse(resume.task(), "");
-      // Each broker has a task of this name, and its events are other ones.
+      // Each broker has a task of this name, with different events.
       if (Boolean.TRUE.equals(resume.skip()) && task.indexOf('@') > 0) {
         List<String> meant = new ArrayList<>(preview.freed().stream().map(Freed::broker).toList());
         preview.silent().forEach(it -> meant.add(it.broker()));
@@ -142,7 +146,9 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
     }
   }
 
-  /** No broker has an instance, says the preview; and from the first reset on, none can start. */
+  /**
+   * Resets the application on each broker. The preview showed that no instance is running, and none can start after the first broker's reset.
+   */
   static final class ResetMerge implements MergeFunction {
     @Override
     public BrokerResponse merge(ScatterGather request) {
@@ -161,7 +167,7 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
                     + silent.broker()
                     + " does not answer: "
                     + silent.detail(),
-                "Repeat it when all brokers are served; './mq cluster status' tells who serves what."));
+                "Retry when all brokers are served; './mq cluster status' shows which" + " server serves each broker."));
       }
       List<Forgotten> parts = preview.parts(Forgotten.class);
       List<String> having = parts.stream().flatMap(it -> it.brokers().stream()).toList();
@@ -171,9 +177,9 @@ record StreamResponses(Map<String, BrokerResponse> answers) {
         if (!answer.ok() && !lacksIt(answer)) {
           String after = done == 0 ? "" : ", after " + String.join(", ", having.subList(0, done));
           return answer.explained(
-              "The reset broke off at broker %s%s: %s"
+              "The reset was aborted at broker %s%s: %s"
                   .formatted(having.get(done), after, answer.text("detail")),
-              " Then repeat the reset: half an application cannot start.");
+              " Then repeat the reset: a partly reset application cannot start.");
         }
       }
       long rows = parts.stream().mapToLong(Forgotten::stateRows).sum();

@@ -26,7 +26,9 @@ final class TopicChangeMerge implements MergeFunction {
     return new MergeFunction.ReplicatedChange().merge(request);
   }
 
-  /** What all brokers together would lose, or why one of them does not say it. */
+  /**
+   * Returns the total loss over all brokers, or the error of a broker that rejected the preview.
+   */
   private static BrokerResponse lossOfAll(ScatterGather request) {
     Collection<BrokerResponse> previews = request.sendToAll(Map.of("preview", "true")).values();
     Optional<BrokerResponse> refusal =

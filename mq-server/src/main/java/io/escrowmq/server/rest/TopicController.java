@@ -42,7 +42,9 @@ final class TopicController {
 
   private final Doors doors;
 
-  /** Those that are known by their whole name. */
+  /**
+   * The system topics that are recognized by their full name.
+   */
   private final Set<String> systemTopics;
 
   private final int defaultQueues;
@@ -59,16 +61,16 @@ final class TopicController {
     this.defaultQueues = settings.topics().defaultQueues();
   }
 
-  /** The topic as it is now, or what a preview says. */
+  /**
+   * The resulting topic, or the result of a preview.
+   */
   sealed interface TopicAnswer permits TopicView, TopicLoss {}
 
   /**
    * A topic without its queues.
-   *
-   * @param note what its change means for messages that are there; absent if nothing
-   * @param messages in all its queues; only in lists with {@code limit}
-   * @param consumerGroups groups that subscribe to it or have read of it; only in lists with {@code
-   *     limit}
+   * @param note the effect of the change on existing messages; absent if there is none
+   * @param messages the number of messages in all queues; only in lists with {@code limit}
+   * @param consumerGroups the groups that subscribe to the topic or have offsets in it; only in lists with {@code limit}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record TopicView(
@@ -111,11 +113,9 @@ final class TopicController {
   record QueueView(int queue, long minOffset, long maxOffset, long messages) {}
 
   /**
-   * A topic with its queues and who reads them.
-   *
-   * @param inPerSecond messages that came each second of the last minute; absent if this broker
-   *     does not count them
-   * @param readers consumer groups, those first that are furthest behind; 100 at most
+   * A topic with its queues and its consumer groups.
+   * @param inPerSecond the rate of incoming messages over the last minute; absent if this broker does not measure it
+   * @param readers up to 100 consumer groups, largest lag first
    */
   record TopicDetails(
       TopicView topic,
@@ -124,7 +124,9 @@ final class TopicController {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double inPerSecond,
       List<TopicReader> readers) {}
 
-  /** What a caller wants of a topic; what is absent keeps its value or gets the default. */
+  /**
+   * The requested settings of a topic. An absent setting keeps its value or gets the default.
+   */
   record TopicWish(
       @Nullable String name,
       @Nullable Integer queues,
@@ -136,13 +138,11 @@ final class TopicController {
       @Nullable Map<String, String> attributes) {}
 
   /**
-   * Which topics are wanted.
-   *
-   * @param limit most topics of an answer, 1 to 500; all if absent
-   * @param cursor what the previous answer gave
-   * @param search part of a topic's name, letter case ignored
-   * @param system whether topics of the system and of groups are wanted, too; if absent, only where
-   *     there is no {@code limit}
+   * The filter for topics.
+   * @param limit the maximum number of topics in a response, 1 to 500; all if absent
+   * @param cursor the cursor from the previous response
+   * @param search a case-insensitive substring of the topic's name
+   * @param system whether to include system topics and the topics of groups; if absent, they are included only without {@code limit}
    */
   record Question(
       @Nullable Integer limit,
@@ -152,14 +152,15 @@ final class TopicController {
 
   /**
    * A list of topics.
-   *
-   * @param total all that match the search
-   * @param nextCursor where to go on; absent at the end
+   * @param total the number of topics that match the search
+   * @param nextCursor the cursor of the next page; absent on the last page
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Topics(List<TopicView> topics, @Nullable Integer total, @Nullable String nextCursor) {}
 
-  /** All topics, or a part of the list. */
+  /**
+   * Lists all topics, or one page of them.
+   */
   @GetMapping
   @AnsweredBy(AnsweredBy.Who.THIS_SERVER_FOR_ALL)
   Topics list(Question question) {
@@ -186,7 +187,9 @@ final class TopicController {
     return new Topics(views(page.entries()), page.total(), page.nextCursor());
   }
 
-  /** Whether nobody made the topic for messages of an application. */
+  /**
+   * Whether the topic is internal, and was not created for an application's messages.
+   */
   private boolean isSystem(String topic) {
     return systemTopics.contains(topic)
         || TopicNames.isReserved(topic)
@@ -194,7 +197,9 @@ final class TopicController {
         || TopicNames.isDeadLetter(topic);
   }
 
-  /** With their messages and groups, unless several brokers answer together. */
+  /**
+   * Returns the views with message counts and groups, unless the response covers several brokers.
+   */
   private List<TopicView> views(List<TopicConfig> topics) {
     if (!doors.toOneBroker()) {
       return topics.stream().map(TopicView::of).toList();
@@ -222,7 +227,9 @@ final class TopicController {
     return Math.max(topic.readQueues(), topic.writeQueues());
   }
 
-  /** A topic, its queues and their offsets. */
+  /**
+   * Describes a topic, its queues and their offsets.
+   */
   @GetMapping("/{name}")
   TopicDetails describe(@PathVariable String name) {
     TopicConfig topic = existing(name);
@@ -264,12 +271,10 @@ final class TopicController {
   }
 
   /**
-   * A change that may lose something.
-   *
-   * @param preview true to change nothing and hear what would be lost
-   * @param expected most messages that nobody read and that may be lost, as {@code unread} of the
-   *     preview
-   * @param reason why; kept in the audit log
+   * The options of a change that may lose messages.
+   * @param preview true to report the loss without changing anything
+   * @param expected the maximum number of unread messages that may be lost, as in {@code unread} of the preview
+   * @param reason the reason, which is kept in the audit log
    */
   record Care(@Nullable Boolean preview, @Nullable Long expected, @Nullable String reason) {
 
@@ -279,17 +284,18 @@ final class TopicController {
   }
 
   /**
-   * What a change loses or hides.
-   *
-   * @param unread how many of the messages a group did not get yet; all if no group reads
-   * @param groups who reads the topic
-   * @param note what else the change means; absent if nothing
+   * The messages that a change deletes or hides.
+   * @param unread the number of these messages that some group has not received yet; all of them if no group reads the topic
+   * @param groups the groups that read the topic
+   * @param note any other effect of the change; absent if there is none
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record TopicLoss(long messages, long unread, List<String> groups, @Nullable String note)
       implements TopicAnswer {
 
-    /** What several brokers lose together. */
+    /**
+     * Returns the total loss of several brokers.
+     */
     static TopicLoss ofAll(List<TopicLoss> losses) {
       return new TopicLoss(
           losses.stream().mapToLong(TopicLoss::messages).sum(),
@@ -299,7 +305,9 @@ final class TopicController {
     }
   }
 
-  /** Creates or changes a topic; what the request does not name stays as it is. */
+  /**
+   * Creates or changes a topic. Settings that the request omits stay unchanged.
+   */
   @Needs(Role.OPERATE)
   @PutMapping("/{name}")
   @AnsweredBy(AnsweredBy.Who.EACH_BROKER)
@@ -316,8 +324,7 @@ final class TopicController {
         wanted = withReadQueues(wanted, unread);
         note =
             queues
-                + " have unread messages: they take no new ones and stay readable. Ask for the same"
-                + " again when they are read.";
+                + " have unread messages: they accept no new messages and stay readable." + " Repeat the request when they have been read.";
       } else {
         note = queues + " have unread messages, which " + unread + " read queues bring back.";
       }
@@ -334,7 +341,9 @@ final class TopicController {
         .body(TopicView.of(wanted, note, null, null));
   }
 
-  /** What is lost without the queues from this one on. */
+  /**
+   * Returns the loss that results from removing the given queue and all higher queues.
+   */
   private TopicLoss loss(TopicConfig topic, int fromQueue, @Nullable String note) {
     Unread unread = Unread.of(doors.current(), topic.name());
     return new TopicLoss(
@@ -344,7 +353,9 @@ final class TopicController {
         note);
   }
 
-  /** So many queues the topic needs that no group misses a message; 0 if none beyond the wanted. */
+  /**
+   * Returns the number of read queues that are needed so that no group misses a message, or 0 if the requested number is enough.
+   */
   private int queuesWithUnread(TopicConfig topic, int wanted) {
     if (wanted >= topic.readQueues()) {
       return 0;

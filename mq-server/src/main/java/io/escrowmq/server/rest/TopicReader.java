@@ -11,14 +11,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer group of a topic, and how far it is there. What is not known is absent.
- *
- * @param members how many are online
- * @param lag messages of the topic that it did not get yet; absent if it keeps to itself how far it
- *     is, or has not begun
- * @param lagMs how old the oldest of them is; absent if there is none
- * @param cause why the group is behind, here or elsewhere
- * @param outPerSecond messages of the topic that it got each second of the last minute
+ * A consumer group of a topic, with its progress in that topic. Unknown values are absent.
+ * @param members the number of connected members
+ * @param lag the number of the topic's messages that the group has not received yet; absent if the group stores its offsets itself or has not started consuming
+ * @param lagMs the age of the oldest unread message; absent if there is none
+ * @param cause the cause of the group's lag, in this topic or another
+ * @param outPerSecond the rate at which the group received the topic's messages over the last minute
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record TopicReader(
@@ -29,10 +27,14 @@ record TopicReader(
     Cause cause,
     @Nullable Double outPerSecond) {
 
-  /** An answer names no more; those are first that are furthest behind. */
+  /**
+   * The maximum number of groups in a response. Groups with the largest lag come first.
+   */
   private static final int MOST = 100;
 
-  /** The groups that subscribe to a topic or have read of it. Blocks. */
+  /**
+   * Returns the groups that subscribe to the topic or have offsets in it. Blocks.
+   */
   static List<TopicReader> of(BrokerServices broker, String topic, long nowMs) {
     GroupLags lags = GroupLags.inTopic(broker, topic);
     return broker.operations().groups().consuming(topic).stream()
@@ -55,9 +57,8 @@ record TopicReader(
   }
 
   /**
-   * Messages per second of the last minute; null if this broker does not count them.
-   *
-   * @param group empty text for what was sent
+   * Returns the messages per second over the last minute, or null if this broker does not measure them.
+   * @param group the consumer group, or an empty string for sent messages
    */
   static @Nullable Double perSecond(
       BrokerServices broker, Flow.Kind kind, String topic, String group) {

@@ -29,7 +29,9 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The register of transactions, and decisions by hand. */
+/**
+ * Lists and shows transactions, and takes manual decisions.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/transactions")
@@ -37,20 +39,21 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   static final int DEFAULT_LIMIT = 100;
 
-  /** Most messages with their contents in one answer. */
+  /**
+   * The maximum number of messages whose contents are included in one response.
+   */
   private static final int MOST_CONTENTS = 100;
 
-  /** In lists, the first messages of a transaction tell what it is about. */
+  /**
+   * In lists, a transaction is identified by the keys of this many of its first messages.
+   */
   private static final int MOST_KEYS_OF = 3;
 
   /**
-   * Which transactions are wanted.
-   *
-   * @param state {@code held}, {@code parked}, {@code committed}, {@code rolled-back}, several
-   *     separated by commas; absent: undecided ones, or with a key all
-   * @param key unique key of a message, key of a transaction of several, or, of undecided ones, one
-   *     of the keys of their messages
-   * @param minAge time since the half message came, for example {@code 5m}
+   * The filter for transactions.
+   * @param state {@code held}, {@code parked}, {@code committed} or {@code rolled-back}, or several separated by commas; if absent, undecided transactions, or all states if a key is given
+   * @param key the unique key of a message, the key of a multi-message transaction or, for undecided transactions, one of the keys of their messages
+   * @param minAge the minimum time since the half message arrived, for example {@code 5m}
    */
   record Question(
       @Nullable String state,
@@ -66,7 +69,9 @@ record TransactionController(Doors doors, RestCaller caller) {
     }
   }
 
-  /** A stretch of the audit trail; absent ends are open. */
+  /**
+   * A time range of the audit trail. An absent bound is open.
+   */
   record Stretch(
       @Nullable String from,
       @Nullable String to,
@@ -74,10 +79,9 @@ record TransactionController(Doors doors, RestCaller caller) {
       @Nullable String cursor) {}
 
   /**
-   * A transaction, what happened to it, newest first, and what is proposed about it.
-   *
-   * @param messages of an undecided transaction; absent for others
-   * @param eventsComplete false if there are more: the newest are given, and the decision
+   * A transaction with its events, newest first, and any pending proposal.
+   * @param messages the messages of an undecided transaction; absent for a decided one
+   * @param eventsComplete false if there are more events; the response then has the newest events and the decision
    */
   record Details(
       TransactionView transaction,
@@ -87,14 +91,12 @@ record TransactionController(Doors doors, RestCaller caller) {
       @Nullable ProposalView proposal) {}
 
   /**
-   * A message of an undecided transaction. What it is about is there where the caller may read its
-   * topic, of many messages for the first.
-   *
-   * @param sequence the producer's number of it; 0 for the only one
-   * @param deliverAt earliest visibility after a commit; absent for at once
+   * A message of an undecided transaction. The contents are included if the caller may read the topic; in a large transaction, only for the first messages.
+   * @param sequence the producer's sequence number of the message; 0 if it is the only one
+   * @param deliverAt the earliest time of visibility after a commit; absent for immediate delivery
    * @param hidden true if the caller may not read the topic
-   * @param keys what its producer calls the thing that it is about
-   * @param bodyBytes length of the body
+   * @param keys the keys that the producer gave the message
+   * @param bodyBytes the length of the body
    * @param preview the beginning of the body
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -128,8 +130,7 @@ record TransactionController(Doors doors, RestCaller caller) {
 
   /**
    * Records of the audit trail.
-   *
-   * @param trailComplete false if records from before have been deleted by the retention
+   * @param trailComplete false if retention has deleted earlier records
    */
   record Events(
       List<EventView> events,
@@ -141,15 +142,16 @@ record TransactionController(Doors doors, RestCaller caller) {
   record Proposals(List<ProposalView> proposals) {}
 
   /**
-   * What an operator wants.
-   *
+   * An operator's request about a transaction.
    * @param decision {@code commit} or {@code rollback}
-   * @param reason why; kept in the audit record
-   * @param operator who, as name@host, where the server does not ask its users
+   * @param reason the reason, which is kept in the audit record
+   * @param operator the operator, as name@host, if the server does not authenticate users
    */
   record Wish(@Nullable String decision, @Nullable String reason, @Nullable String operator) {}
 
-  /** Transactions: parked ones, then held ones, then decided ones, newest first. */
+  /**
+   * Lists transactions: parked ones, then held ones, then decided ones, newest first.
+   */
   @GetMapping
   @MergedBy(MergeFunction.ConcatenatedPages.class)
   TransactionPage list(Question question) {
@@ -163,7 +165,9 @@ record TransactionController(Doors doors, RestCaller caller) {
         page.cursor().orElse(null));
   }
 
-  /** What an undecided transaction is about; null for others, and where the caller may not know. */
+  /**
+   * Returns the message keys of an undecided transaction. Returns null for a decided transaction, and if there are no keys that the caller may see.
+   */
   private @Nullable List<String> keys(TransactionEntry entry) {
     if (entry.open().isEmpty()) {
       return null;
@@ -178,10 +182,8 @@ record TransactionController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * A transaction, its messages while it is open, and what happened to it.
-   *
-   * @param from of a transaction of many messages: the number of the first that comes with its
-   *     contents, as 100 of them do, and fewer if they are long
+   * Describes a transaction, its messages while it is open, and its events.
+   * @param from in a large transaction, the number of the first message whose contents are included. The contents of up to 100 messages are included, or fewer if they are long
    */
   @GetMapping("/{handle}")
   @MergedBy(MergeFunction.FirstMatch.class)
@@ -197,14 +199,18 @@ record TransactionController(Doors doors, RestCaller caller) {
         found.proposal().map(ProposalView::of).orElse(null));
   }
 
-  /** What an undecided transaction has; of a decided one the events say it. */
+  /**
+   * Returns the messages of an undecided transaction. Those of a decided transaction appear in its events.
+   */
   private List<MessageOf> messages(String handle, int from) {
     List<TransactionContents.Part> parts = desk().contents().of(handle, from, MOST_CONTENTS);
     int previewBytes = parts.size() == 1 ? BodyPreview.ALONE : BodyPreview.IN_LISTS;
     return parts.stream().map(it -> MessageOf.of(it, previewBytes)).toList();
   }
 
-  /** Requests for the other decision than the recorded one, newest first. */
+  /**
+   * Lists requests that contradicted the recorded decision, newest first.
+   */
   @GetMapping("/conflicts")
   @MergedBy(MergeFunction.ConcatenatedPages.class)
   Events conflicts(Stretch stretch) {
@@ -225,14 +231,18 @@ record TransactionController(Doors doors, RestCaller caller) {
         trail.cursor().orElse(null));
   }
 
-  /** Decisions by hand that wait for a second operator. */
+  /**
+   * Lists the manual decisions that wait for a second operator.
+   */
   @GetMapping("/proposals")
   @MergedBy(MergeFunction.ConcatenatedPages.class)
   Proposals proposals() {
     return new Proposals(desk().proposals().stream().map(ProposalView::of).toList());
   }
 
-  /** Decides by hand; where the four-eyes rule is on, proposes or confirms. */
+  /**
+   * Decides a transaction manually. If the four-eyes rule is enabled, proposes or confirms the decision instead.
+   */
   @Needs(Role.SETTLE)
   @PostMapping("/{handle}/decision")
   @MergedBy(MergeFunction.FirstMatch.class)
@@ -243,7 +253,9 @@ record TransactionController(Doors doors, RestCaller caller) {
         .body(outcome);
   }
 
-  /** Lets producers be asked about a parked transaction again. */
+  /**
+   * Resumes check-backs for a parked transaction.
+   */
   @Needs(Role.SETTLE)
   @PostMapping("/{handle}/rearm")
   @MergedBy(MergeFunction.FirstMatch.class)
@@ -251,7 +263,9 @@ record TransactionController(Doors doors, RestCaller caller) {
     return byHand(wish).rearm(handle);
   }
 
-  /** Takes back what was proposed about a transaction. */
+  /**
+   * Withdraws the proposed decision for a transaction.
+   */
   @Needs(Role.SETTLE)
   @PostMapping("/{handle}/withdraw")
   @MergedBy(MergeFunction.FirstMatch.class)

@@ -27,21 +27,23 @@ import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Every decision of a day or of a stretch of time, for the matching with other books: written while
- * it is read, a page at a time. If the store fails on the way, the connection is cut, so that a
- * part is not taken for the whole.
+ * Exports all decisions of a day or a time range, for reconciliation with other systems. The export is streamed one page at a time. If the store fails during the export, the connection is closed, so that a partial export is not mistaken for a complete one.
  */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/transactions/export")
 record TransactionExport(Doors doors, RestCaller caller) {
 
-  /** Says whether the trail still reaches back to the beginning of the time wanted. */
+  /**
+   * The header that says whether the trail still reaches back to the start of the requested range.
+   */
   static final String TRAIL_COMPLETE = "X-EscrowMQ-Trail-Complete";
 
   private static final int PAGE = 500;
 
-  /** Also in the wide letters of East Asian keyboards, and after blanks. */
+  /**
+   * Matches the start of a spreadsheet formula, also in full-width characters and after whitespace.
+   */
   private static final Pattern FORMULA =
       Pattern.compile("\\s*[=+@\\-\uFF1D\uFF0B\uFF20\uFF0D]|[\\t\\r\\n]");
 
@@ -72,14 +74,13 @@ record TransactionExport(Doors doors, RestCaller caller) {
   }
 
   /**
-   * What is wanted: a day, or a beginning and an end.
-   *
+   * The range to export: either a day, or a start and an end.
    * @param day for example {@code 2026-11-23}
-   * @param zone of the day, for example {@code Europe/Berlin}; UTC if absent
-   * @param from inclusive
-   * @param to exclusive; absent: the end of the trail
+   * @param zone the time zone of the day, for example {@code Europe/Berlin}; UTC if absent
+   * @param from the start time, inclusive
+   * @param to the end time, exclusive; the end of the trail if absent
    * @param format {@code csv} or {@code json}
-   * @param bom true for CSV that begins with a byte-order mark, by which Excel knows UTF-8
+   * @param bom true to begin the CSV with a byte-order mark, from which Excel detects UTF-8
    */
   record Wish(
       @Nullable String day,
@@ -96,7 +97,9 @@ record TransactionExport(Doors doors, RestCaller caller) {
     }
   }
 
-  /** Every decision of a day or of a stretch of time. */
+  /**
+   * Exports all decisions of a day or a time range.
+   */
   @GetMapping
   void export(Wish wish, HttpServletResponse response) throws IOException {
     Span span = span(wish);
@@ -117,7 +120,7 @@ record TransactionExport(Doors doors, RestCaller caller) {
         json(desk, span, first, out);
       }
     } catch (RuntimeException e) {
-      throw new IOException("the export was broken off", e);
+      throw new IOException("the export was aborted", e);
     }
     out.flush();
   }
@@ -150,7 +153,9 @@ record TransactionExport(Doors doors, RestCaller caller) {
     out.write("\n],\"count\":" + count[0] + "}\n");
   }
 
-  /** What is done with each record. */
+  /**
+   * Writes one record of the export.
+   */
   private interface Rows {
     void write(AuditEvent event) throws IOException;
   }
@@ -169,14 +174,15 @@ record TransactionExport(Doors doors, RestCaller caller) {
     }
   }
 
-  /** A row of CSV, of {@link #quoted} fields. */
+  /**
+   * Joins {@link #quoted} fields into a CSV row.
+   */
   static String row(Stream<String> fields) {
     return fields.collect(Collectors.joining(",", "", "\r\n"));
   }
 
   /**
-   * A field after RFC 4180. Text that a spreadsheet would take for a formula gets the apostrophe by
-   * which it knows text: users choose keys and reasons.
+   * Formats a field according to RFC 4180. Text that a spreadsheet would treat as a formula gets a leading apostrophe, because users choose keys and reasons.
    */
   static String quoted(@Nullable Object value) {
     String text = Objects.toString(value, "");

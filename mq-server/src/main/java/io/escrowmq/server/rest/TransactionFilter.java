@@ -12,10 +12,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which transactions a request wants; what is absent leaves them all in.
- *
- * @param state states, separated by commas
- * @param minAge time since the half message came
+ * The transaction filter of a request. An absent criterion matches all transactions.
+ * @param state the states, separated by commas
+ * @param minAge the minimum time since the half message arrived
  */
 public record TransactionFilter(
     @Nullable String state,
@@ -24,7 +23,9 @@ public record TransactionFilter(
     @Nullable String key,
     @Nullable String minAge) {
 
-  /** The states that it names; empty if it names none. */
+  /**
+   * Returns the requested states; empty if the request names none.
+   */
   public Set<State> states() {
     if (state == null || state.isBlank()) {
       return Set.of();
@@ -35,11 +36,13 @@ public record TransactionFilter(
           .map(TransactionEntry.State::valueOf)
           .collect(Collectors.toSet());
     } catch (IllegalArgumentException e) {
-      throw TransactionController.invalid("'state' has an unknown word: " + state);
+      throw TransactionController.invalid("'state' has an unknown value: " + state);
     }
   }
 
-  /** The question for the register. */
+  /**
+   * Returns the query for the broker's list of transactions.
+   */
   public TransactionDesk.Query query(Set<State> states, int limit, @Nullable String cursor) {
     return new TransactionDesk.Query(
         states,
@@ -58,7 +61,7 @@ public record TransactionFilter(
     try {
       return DurationText.parse(minAge).toMillis();
     } catch (IllegalArgumentException | ArithmeticException e) {
-      throw TransactionController.invalid("'minAge' is no time: " + e.getMessage());
+      throw TransactionController.invalid("'minAge' is not a duration: " + e.getMessage());
     }
   }
 }

@@ -30,13 +30,17 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/api/v1/transactions")
 record TransactionWriteController(Doors doors) {
 
-  /** Less than a server waits for another one that it hands a request on to. */
+  /**
+   * Shorter than the timeout of a server that forwards the request.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(12);
 
   /** Names the producer group. The handler refuses a request without the parameter. */
   record GroupQuery(String group) {}
 
-  /** Opens a transaction of several messages. */
+  /**
+   * Opens a multi-message transaction.
+   */
   @PostMapping
   ResponseEntity<TransactionHandlers.OpenResponse> open(
       @RequestBody TransactionHandlers.OpenRequest request) {
@@ -44,26 +48,34 @@ record TransactionWriteController(Doors doors) {
     return ResponseEntity.status(opened.statusCode()).body(opened);
   }
 
-  /** Adds a message, which nobody sees before the commit. */
+  /**
+   * Adds a message, which stays invisible until the commit.
+   */
   @PostMapping("/{id}/messages")
   TransactionHandlers.AddResponse add(
       @PathVariable String id, @RequestBody AddMessageRequest request) {
     return answer(doors.transactions().add(id, request, TimeSource.system().nowMs()));
   }
 
-  /** Makes the messages visible. */
+  /**
+   * Commits the transaction, which makes its messages visible.
+   */
   @PostMapping("/{id}/commit")
   EndResponse commit(@PathVariable String id, @RequestBody EndRequest request) {
     return answer(doors.transactions().commit(id, request));
   }
 
-  /** Drops the messages. */
+  /**
+   * Rolls the transaction back, which discards its messages.
+   */
   @PostMapping("/{id}/rollback")
   EndResponse rollback(@PathVariable String id, @RequestBody EndRequest request) {
     return answer(doors.transactions().rollback(id, request));
   }
 
-  /** What an open transaction has. */
+  /**
+   * Lists the messages of an open transaction.
+   */
   @GetMapping("/{id}/messages")
   JointServices.View messages(@PathVariable String id, GroupQuery query) {
     return answer(doors.transactions().messages(id, query.group()));
@@ -73,7 +85,9 @@ record TransactionWriteController(Doors doors) {
     return answer(stage, PATIENCE);
   }
 
-  /** What came of a request; a store that does not answer must not hold the caller for ever. */
+  /**
+   * Waits for the result with a timeout, so that an unresponsive store cannot block the caller indefinitely.
+   */
   static <T> T answer(CompletionStage<T> stage, Duration patience) {
     try {
       return stage
@@ -90,7 +104,7 @@ record TransactionWriteController(Doors doors) {
             HttpStatus.SERVICE_UNAVAILABLE,
             "OUTCOME_UNKNOWN",
             "The store did not answer within " + patience.toSeconds() + " s",
-            "Repeat the request: it is answered like the first one.");
+            "Repeat the request: it gets the same response as the first one would have.");
       }
       throw e;
     }

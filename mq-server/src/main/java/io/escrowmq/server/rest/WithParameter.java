@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A request as if it had one more parameter, or another value of one. */
+/**
+ * Wraps a request to add one parameter or to override its value.
+ */
 final class WithParameter extends HttpServletRequestWrapper {
 
   private final String name;

@@ -4,15 +4,16 @@ import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Secret;
 
 /**
- * Somebody who has logged in.
- *
- * @param user as it was then
- * @param secret what the log-in was made with, for servers that a request is passed on to
- * @param csrf what requests that change something have to say, which pages of others cannot know
+ * The session of a logged-in user.
+ * @param user the user at the time of the login
+ * @param secret the secret of the login, which is needed to forward requests to other servers
+ * @param csrf the token that changing requests must present, and that pages of other sites cannot know
  */
 public record Session(Principal user, Secret secret, String csrf) {
 
-  /** Without what lets others in. */
+  /**
+   * Omits the secret and the token.
+   */
   @Override
   public String toString() {
     return "session of " + user;

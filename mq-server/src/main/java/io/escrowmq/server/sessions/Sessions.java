@@ -20,21 +20,24 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.stereotype.Component;
 
 /**
- * Everybody who has logged in, in memory only: a restart ends all sessions. They also end at
- * log-out, when nobody used them for some time, some hours after the log-in whatever happens, and
- * when the user is deleted or disabled or gets another secret. Of their ids only hashes are kept.
- * Where there are too many, those end that were not used for longest. Thread-safe.
+ * Keeps the sessions of logged-in users in memory only, so a restart ends all sessions. A session also ends at logout, after the idle timeout, at the end of its maximum lifetime, and when its user is deleted, is disabled or gets a new secret. Only hashes of the session ids are kept. If there are too many sessions, the least recently used ones are ended. Thread-safe.
  */
 @Component
 public final class Sessions {
 
-  /** Most sessions of all users. */
+  /**
+   * The maximum number of sessions of all users together.
+   */
   public static final int MOST = 2_000;
 
-  /** Most sessions of one user, so that nobody ends those of others. */
+  /**
+   * The maximum number of sessions per user, so that one user cannot evict the sessions of others.
+   */
   public static final int MOST_OF_ONE_USER = 20;
 
-  /** A session ends so long after the log-in even if it is in use. */
+  /**
+   * A session ends this long after the login, even if it is in use.
+   */
   public static final Duration LONGEST = Duration.ofHours(12);
 
   private static final int RANDOM_BYTES = 32;
@@ -43,7 +46,9 @@ public final class Sessions {
   private final TimeSource time;
   private final Randomness random;
 
-  /** By the hash of the id, the one that was not used for longest first. */
+  /**
+   * The sessions by the hash of their id, least recently used first.
+   */
   private final Map<String, Kept> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   @Autowired
@@ -51,14 +56,18 @@ public final class Sessions {
     this(settings.security().sessionIdle(), TimeSource.system(), Randomness.system());
   }
 
-  /** A session that nobody uses lasts as long as {@code idle}. */
+  /**
+   * Creates a store in which an unused session expires after {@code idle}.
+   */
   public Sessions(Duration idle, TimeSource time, Randomness random) {
     this.idle = idle;
     this.time = time;
     this.random = random;
   }
 
-  /** A session and when it was. */
+  /**
+   * A session with the times of its creation and last use.
+   */
   private record Kept(Session session, long openedNanos, long usedNanos) {
     boolean isOf(String user) {
       return session.user().name().equals(user);
@@ -67,19 +76,22 @@ public final class Sessions {
 
   /**
    * A new session.
-   *
-   * @param id what its user has to show; is kept nowhere else
+   * @param id the id that the user must present; the server does not keep it
    */
   public record Opened(String id, Session session) {
 
-    /** Without the id. */
+    /**
+     * Omits the id.
+     */
     @Override
     public String toString() {
       return "new " + session;
     }
   }
 
-  /** Begins a session for a user whose secret was checked. */
+  /**
+   * Opens a session for a user whose secret has been verified.
+   */
   public synchronized Opened open(Principal user, Secret secret) {
     long now = time.nanos();
     sessions.values().removeIf(kept -> isOver(kept, now));
@@ -101,9 +113,8 @@ public final class Sessions {
   }
 
   /**
-   * The session with this id, which is used by that; empty if it has ended.
-   *
-   * @param authority knows whether its user may still log in
+   * Returns the session with this id and marks it as used; empty if the session has ended.
+   * @param authority decides whether the session's user may still log in
    */
   public synchronized Optional<Session> use(String id, Authority authority) {
     String hash = hash(id);
@@ -122,7 +133,9 @@ public final class Sessions {
     return Optional.of(kept.session());
   }
 
-  /** Ends a session; nothing happens if it has ended. */
+  /**
+   * Ends a session. Does nothing if the session has already ended.
+   */
   public synchronized void end(String id) {
     sessions.remove(hash(id));
   }
@@ -146,7 +159,7 @@ public final class Sessions {
           MessageDigest.getInstance("SHA-256").digest(id.getBytes(StandardCharsets.UTF_8));
       return Base64.getEncoder().encodeToString(digest);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available, although every Java platform must provide it", e);
     }
   }
 }

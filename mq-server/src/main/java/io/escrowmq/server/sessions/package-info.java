@@ -1,6 +1,5 @@
 /**
- * Log-ins that last: what a browser gets instead of sending a secret with every request. Start at
- * {@link io.escrowmq.server.sessions.Sessions}.
+ * Login sessions, which a browser uses instead of sending a secret with every request. Start at {@link io.escrowmq.server.sessions.Sessions}.
  */
 @NullMarked
 package io.escrowmq.server.sessions;

@@ -1,8 +1,7 @@
 package io.escrowmq.server.streams;
 
 /**
- * A broker that was asked, and has not answered.
- *
- * @param detail why
+ * A broker that did not respond to a request.
+ * @param detail the reason
  */
 public record SilentBroker(String broker, String detail) {}

@@ -9,15 +9,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is known of a stream application.
- *
- * @param inputs topics that it reads
- * @param missingInputs those of them that have no task, because the topic does not exist
- * @param outputs topics to which it sends
- * @param description its steps, one on each line
- * @param drawing the same in Mermaid's language
- * @param tasks those of queues, then those of partitions
- * @param silent brokers whose parts are missing from all figures
+ * The details of a stream application.
+ * @param inputs the topics that the application reads
+ * @param missingInputs the inputs that have no task because the topic does not exist
+ * @param outputs the topics to which the application sends
+ * @param description the application's steps, one per line
+ * @param drawing the steps as a Mermaid diagram
+ * @param tasks the tasks of queues, then the tasks of partitions
+ * @param silent the brokers that did not respond, whose parts are missing from all values
  */
 public record StreamDetails(
     StreamSummary application,
@@ -34,9 +33,8 @@ public record StreamDetails(
       Comparator.comparing(StreamDetails::nameOf).thenComparing(StreamTask::broker);
 
   /**
-   * What an application uses of one broker. Limits hold for each broker by itself.
-   *
-   * @param refusal why its last commit there was refused, and what to do; absent if it was not
+   * An application's usage of one broker. The limits apply to each broker separately.
+   * @param refusal the reason why the application's last commit on this broker was rejected, and the remedy; absent if it was accepted
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Share(
@@ -47,7 +45,9 @@ public record StreamDetails(
       long maxStateBytes,
       @Nullable String refusal) {
 
-    /** Of the limit that is nearer. */
+    /**
+     * Returns the used percentage of the row limit or the byte limit, whichever is higher.
+     */
     public long usedPercent() {
       return (long)
           (100 * Math.max((double) stateRows / maxStateRows, (double) stateBytes / maxStateBytes));
@@ -55,9 +55,8 @@ public record StreamDetails(
   }
 
   /**
-   * The parts of several brokers, added up.
-   *
-   * @param answered the brokers that have answered, be it that they do not know the application
+   * Combines the parts of several brokers.
+   * @param answered the brokers that responded, including those that do not know the application
    */
   public static StreamDetails of(
       List<StreamDetails> parts, List<String> answered, List<SilentBroker> silent) {

@@ -23,9 +23,13 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What one broker has of a stream application at one moment. */
+/**
+ * A snapshot of one broker's part of a stream application.
+ */
 public final class StreamPart {
-  /** As with consumer groups. */
+  /**
+   * The same threshold as for consumer groups.
+   */
   private static final long BEHIND_AFTER_MS = Duration.ofMinutes(1).toMillis();
 
   private final BrokerServices broker;
@@ -38,24 +42,32 @@ public final class StreamPart {
     this.nowMs = nowMs;
   }
 
-  /** Of all applications, in the order of their names; blocks. */
+  /**
+   * Returns the broker's part of every application, sorted by name. Blocks.
+   */
   public static List<StreamPart> all(BrokerServices broker, long nowMs) {
     return broker.operations().streamDesk().list().stream()
         .map(it -> new StreamPart(broker, it, nowMs))
         .toList();
   }
 
-  /** Empty if the broker does not know the application; blocks. */
+  /**
+   * Returns the broker's part of an application, or empty if the broker does not know the application. Blocks.
+   */
   public static Optional<StreamPart> of(BrokerServices broker, String name, long nowMs) {
     return broker.operations().streamDesk().find(name).map(it -> new StreamPart(broker, it, nowMs));
   }
 
-  /** Also that of its consumer group. */
+  /**
+   * Returns the application's name, which is also the name of its consumer group.
+   */
   public String name() {
     return application.name();
   }
 
-  /** Its figures. */
+  /**
+   * Returns the summary of this part.
+   */
   public StreamSummary summary() {
     Layout layout = application.row().layout();
     StateSize size = application.size();
@@ -87,7 +99,7 @@ public final class StreamPart {
         size.rows(),
         size.bytes(),
         List.of(brokerName()),
-        // While the first instance starts, some homes do not know it yet.
+        // While the first instance is starting, some home brokers do not know the application yet.
         layout.complete() ? layout.homes() : List.of());
   }
 
@@ -126,7 +138,9 @@ public final class StreamPart {
         .reduce(0L, Math::max);
   }
 
-  /** Why tasks are parked, in the order of their names. */
+  /**
+   * Returns the parked tasks with their causes, sorted by task name.
+   */
   public Map<TaskName, StreamTask.Parked> stops() {
     Map<TaskName, StreamTask.Parked> stops = new TreeMap<>();
     for (StreamApplication.Task task : application.tasks()) {
@@ -140,12 +154,16 @@ public final class StreamPart {
         it.step(), it.origin(), it.cause(), Instant.ofEpochMilli(it.atMs()));
   }
 
-  /** True if the task is at home on this broker. */
+  /**
+   * Whether this broker is the home of the task.
+   */
   public boolean has(String task) {
     return application.tasks().stream().anyMatch(it -> it.row().name().toString().equals(task));
   }
 
-  /** Its state beside the limits. */
+  /**
+   * Returns the size of the application's state together with its limits.
+   */
   public StreamDetails.Share share() {
     StateSize size = application.size();
     return new StreamDetails.Share(
@@ -157,7 +175,9 @@ public final class StreamPart {
         application.refusal().isEmpty() ? null : OwnCommand.in(application.refusal()));
   }
 
-  /** With the partitions of other brokers for which events wait here. */
+  /**
+   * Returns the details, including the partitions of other brokers for which events wait on this broker.
+   */
   public StreamDetails details() {
     Map<TaskName, StreamTask> tasks = new TreeMap<>();
     application

@@ -1,19 +1,35 @@
 package io.escrowmq.server.streams;
 
-/** How a stream application is. Where several apply, the first one counts. */
+/**
+ * The state of a stream application. If several states apply, the first one is reported.
+ */
 public enum StreamState {
-  /** A reset has begun and not ended, or a broker has lost the application: no instance starts. */
+  /**
+   * A reset has started but not finished, or a broker has lost the application. No instance can start.
+   */
   HALF_RESET,
-  /** A task has stopped at an event, and waits for an operator. */
+  /**
+   * A task has stopped at an event and waits for an operator.
+   */
   PARKED,
-  /** A broker has refused its last commit. */
+  /**
+   * A broker rejected the application's last commit.
+   */
   REFUSED,
-  /** Events wait, and no instance runs. */
+  /**
+   * Events are pending, and no instance is running.
+   */
   NO_INSTANCE,
-  /** It runs, and an event has waited for more than a minute. */
+  /**
+   * The application is running, and an event has been pending for more than a minute.
+   */
   BEHIND,
-  /** It keeps up. */
+  /**
+   * The application keeps up.
+   */
   RUNNING,
-  /** No instance runs, and nothing waits. */
+  /**
+   * No instance is running, and no events are pending.
+   */
   STOPPED
 }

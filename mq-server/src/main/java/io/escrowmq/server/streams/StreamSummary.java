@@ -9,21 +9,18 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream application in figures.
- *
- * @param name also that of its consumer group
- * @param instances those that are connected
- * @param lag events that wait: in its inputs, and on their way to the partition of their key
- * @param lagMs for how long the oldest of them has waited; absent if none does
- * @param retentionUsedPercent the most that a waiting event has used of the time for which it is
- *     kept
- * @param watermarkAgeMs how far event time is behind the clock: in the slowest input queue where
- *     events wait, else in the one that is furthest; absent if no event has given it a time
- * @param events taken by its tasks since the first start, once by each task that they pass
- * @param late events that came after their window had closed
- * @param failed events that were skipped, or became dead letters
- * @param brokers those that have a part of it
- * @param homes the brokers that have to have a part of it
+ * The metrics of a stream application.
+ * @param name the application's name, which is also the name of its consumer group
+ * @param instances the connected instances
+ * @param lag the number of pending events, in the inputs and on the way to the partition of their key
+ * @param lagMs how long the oldest pending event has waited; absent if there is none
+ * @param retentionUsedPercent the largest percentage of its retention time that a pending event has used
+ * @param watermarkAgeMs how far event time is behind the clock: in the slowest input queue with pending events or, if there is none, in the most advanced queue; absent if no event has set the time
+ * @param events the number of events processed since the first start, counted once for each task that they pass
+ * @param late the number of events that arrived after their window had closed
+ * @param failed the number of events that were skipped or became dead letters
+ * @param brokers the brokers that have a part of the application
+ * @param homes the brokers that must have a part of the application
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StreamSummary(
@@ -44,9 +41,8 @@ public record StreamSummary(
     List<String> homes) {
 
   /**
-   * The parts of several brokers, added up.
-   *
-   * @param answered the brokers that were asked and have answered, be it that they do not know it
+   * Combines the parts of several brokers.
+   * @param answered the brokers that responded, including those that do not know the application
    */
   public static StreamSummary of(List<StreamSummary> parts, List<String> answered) {
     List<String> brokers = parts.stream().flatMap(it -> it.brokers.stream()).toList();
@@ -83,7 +79,9 @@ public record StreamSummary(
   /** The event time of a queue, or of all queues of a broker. */
   record Clock(boolean eventsWait, @Nullable Long ageMs) {}
 
-  /** A queue that is read to its end holds no window open for long, however old its time is. */
+  /**
+   * Returns the watermark age. Queues with pending events take precedence, because a fully read queue does not keep a window open for long, however old its event time is.
+   */
   static @Nullable Long watermarkAgeMs(List<Clock> clocks) {
     return clocks.stream()
         .filter(Clock::eventsWait)

@@ -5,27 +5,24 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work on one queue of an input, or on one partition of the keys, as it was last committed.
- *
- * @param name {@code payments@3} reads a queue, and each broker may have a task of this name;
- *     {@code @3} has a partition
- * @param broker that has its state and takes its results
- * @param lag events that wait for it; for a partition they may wait on any broker
- * @param lagMs for how long the oldest of them has waited; absent if none does
- * @param progress absent if its broker was not asked, or does not answer
+ * A task, which processes one queue of an input or one partition of the keys, as of its last commit.
+ * @param name {@code payments@3} reads a queue, and each broker may have a task of this name; {@code @3} processes a partition
+ * @param broker the broker that stores the task's state and results
+ * @param lag the number of events pending for the task; for a partition, they may be on any broker
+ * @param lagMs how long the oldest pending event has waited; absent if there is none
+ * @param progress absent if the task's broker was not queried or did not respond
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StreamTask(
     String name, String broker, long lag, @Nullable Long lagMs, @Nullable Progress progress) {
 
   /**
-   * What only the broker of a task knows.
-   *
-   * @param owner the instance that has it; absent if none does
-   * @param watermark the event time of its last commit; absent if it has none
-   * @param watermarkAgeMs how far that is behind the clock
-   * @param events taken since the application's first start, the late and failed ones too
-   * @param parked absent unless it waits for an operator
+   * The data of a task that only its own broker has.
+   * @param owner the instance that owns the task; absent if there is none
+   * @param watermark the event time of the task's last commit; absent if there is none
+   * @param watermarkAgeMs how far the watermark is behind the clock
+   * @param events the number of events processed since the application's first start, including late and failed ones
+   * @param parked absent unless the task waits for an operator
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Progress(
@@ -40,15 +37,16 @@ public record StreamTask(
       @Nullable Parked parked) {}
 
   /**
-   * Why a task does not go on.
-   *
-   * @param step where it failed
+   * The reason why a task is parked.
+   * @param step the step that failed
    * @param origin the message that caused the event, the timer, or the gap in a queue
-   * @param cause what was thrown, and where
+   * @param cause the exception and where it was thrown
    */
   public record Parked(String step, String origin, String cause, Instant at) {}
 
-  /** With what another broker says about the same task. */
+  /**
+   * Merges this task with another broker's report on the same task.
+   */
   StreamTask plus(StreamTask other) {
     Long oldest =
         lagMs == null || (other.lagMs != null && other.lagMs > lagMs) ? other.lagMs : lagMs;

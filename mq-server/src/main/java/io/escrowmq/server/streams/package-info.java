@@ -1,7 +1,5 @@
 /**
- * Stream applications as operators see them: what one broker knows of one, and how the parts of
- * several brokers add up. The REST API, the overview and the metrics all tell these figures. Start
- * with {@link io.escrowmq.server.streams.StreamPart}.
+ * The operator's view of stream applications: one broker's part of an application, and how the parts of several brokers are combined. The REST API, the overview and the metrics all report this data. Start with {@link io.escrowmq.server.streams.StreamPart}.
  */
 @NullMarked
 package io.escrowmq.server.streams;

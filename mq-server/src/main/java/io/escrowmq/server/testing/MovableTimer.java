@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Timers by a clock that may leap: whoever moves it calls {@link #look}. Thread-safe. */
+/**
+ * A scheduler whose clock can jump forward. The code that advances the clock must call {@link #look}. Thread-safe.
+ */
 final class MovableTimer implements Scheduler {
 
   private static final Logger LOG = LoggerFactory.getLogger(MovableTimer.class);
@@ -41,7 +43,9 @@ final class MovableTimer implements Scheduler {
     return () -> cancel(task);
   }
 
-  /** Runs what became due when the clock was moved. */
+  /**
+   * Wakes the timer thread to run the tasks that became due when the clock was advanced.
+   */
   synchronized void look() {
     notifyAll();
   }
@@ -71,11 +75,13 @@ final class MovableTimer implements Scheduler {
     try {
       task.action().run();
     } catch (RuntimeException e) {
-      LOG.error("a timed task failed; the timer goes on", e);
+      LOG.error("a scheduled task failed; the timer continues", e);
     }
   }
 
-  /** The next task as soon as it is due; null after the end. */
+  /**
+   * Waits until the next task is due and returns it. Returns null once the timer is closed.
+   */
   private synchronized @Nullable Task next() throws InterruptedException {
     while (!closed) {
       Task first = tasks.peek();

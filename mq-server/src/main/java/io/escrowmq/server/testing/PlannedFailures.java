@@ -7,14 +7,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which requests a test wants to fail. Thread-safe. */
+/**
+ * The failures that a test has planned for upcoming requests. Thread-safe.
+ */
 final class PlannedFailures {
 
-  /** What can fail, by the broker's methods behind it. */
+  /**
+   * The kinds of requests that can fail, identified by the names of the broker's methods.
+   */
   private enum Request {
-    /** A message is refused, for good: clients do not repeat it. */
+    /**
+     * A message is rejected permanently, so clients do not retry it.
+     */
     SEND(ErrorCode.MESSAGE_ILLEGAL),
-    /** A commit or rollback does not arrive. */
+    /**
+     * A commit or rollback does not reach the broker.
+     */
     DECISION(ErrorCode.NOT_SERVING);
 
     private final ErrorCode code;
@@ -34,12 +42,16 @@ final class PlannedFailures {
 
   private final Map<Request, Integer> left = new EnumMap<>(Request.class);
 
-  /** The request is {@code send} or {@code decision}. */
+  /**
+   * Makes the next requests of a kind fail. The kind is {@code send} or {@code decision}.
+   */
   synchronized void plan(String request, int times) {
     left.put(Request.valueOf(request.toUpperCase(Locale.ROOT)), times);
   }
 
-  /** What the call of a method fails with, if it is to fail. */
+  /**
+   * Returns the exception for a call of the method, if the call is to fail.
+   */
   synchronized Optional<BrokerException> next(String method) {
     return Request.of(method).filter(request -> left.getOrDefault(request, 0) > 0).map(this::fail);
   }

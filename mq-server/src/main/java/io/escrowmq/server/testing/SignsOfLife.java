@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What clients repeat as long as they live. When a test lets an hour pass at once, they would have
- * done so all the while: without that the server took them for dead. Thread-safe.
+ * Records the heartbeats and lock renewals of clients, and replays them when a test advances the clock. Live clients would have sent them during the skipped time; without them, the server would consider the clients dead. Thread-safe.
  */
 final class SignsOfLife {
 
@@ -40,7 +39,9 @@ final class SignsOfLife {
         });
   }
 
-  /** The client left a group: its next heartbeat says in which it still is. */
+  /**
+   * Forgets a client that left a group. Its next heartbeat lists its remaining groups.
+   */
   void left(ClientConnection connection, String clientId) {
     heartbeats.remove(new Client(connection, clientId));
     locks.keySet().removeIf(member -> member.clientId().equals(clientId));

@@ -14,22 +14,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process: reads a command a line from standard input and answers on standard output; ends when
- * the input ends, with the test that started it. Fields are separated by blanks and URL-encoded.
+ * The process in which tests run servers. It reads one command per line from standard input and
+ * responds on standard output. It exits when the input ends, that is, with the test that started it.
+ * Fields are separated by spaces and URL-encoded.
  *
  * <pre>
- * start LOG ARGUMENT...     a server; what it prints goes to the file. The process ends if it fails.
- * rule LOG ARGUMENT...      the same, and it takes the orders from advance on
- * rehearse                  does once what applications have it do, for the JVM's class cache
- * stop                      ends it gracefully; the next one may start
- * advance MILLISECONDS      lets time pass at once
- * fail send|decision TIMES  the next requests of this kind fail
- * messages TOPIC            what is visible: queue, offset, tag, keys, body in Base64
- * events                    the time line
+ * start LOG ARGUMENT...     starts a server that prints to LOG; the process exits if that fails
+ * rule LOG ARGUMENT...      like start, but enables advance, fail and events
+ * rehearse                  runs the warm-up for the JVM's class cache
+ * stop                      stops the server gracefully; the next one may then start
+ * advance MILLISECONDS      advances the server's clock
+ * fail send|decision TIMES  makes the next requests of this kind fail
+ * messages TOPIC            lists visible messages: queue, offset, tag, keys, body in Base64
+ * events                    lists the timeline
  * </pre>
  *
- * <p>Each answer is any number of lines that begin with {@link #LINE}, then {@link #DONE}, or
- * {@link #ERROR} and a reason.
+ * <p>Each response is any number of lines that begin with {@link #LINE}, followed by {@link #DONE},
+ * or by {@link #ERROR} and a reason.
  */
 public final class TestServers {
 
@@ -44,7 +45,9 @@ public final class TestServers {
     this.answers = answers;
   }
 
-  /** Obeys until the input ends. */
+  /**
+   * Executes commands until the input ends.
+   */
   public static void main(String[] args) throws IOException {
     TestServers servers = new TestServers(System.out);
     BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
@@ -106,7 +109,9 @@ public final class TestServers {
     server = starting.apply(arguments.subList(1, arguments.size()));
   }
 
-  /** Memory outside the heap, such as mapped files, comes back only when the heap is looked at. */
+  /**
+   * Stops the server. Off-heap memory, such as mapped files, is released only by a garbage collection.
+   */
   private void stop() {
     running().close();
     server = null;

@@ -20,15 +20,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A server whose clock and mishaps a test rules. One thread at a time. */
+/**
+ * A server whose clock and failures a test controls. Not thread-safe.
+ */
 record TestedServer(ConfigurableApplicationContext context, World world) implements AutoCloseable {
 
-  /** Less than the time after which the server takes a silent client for dead. */
+  /**
+   * Shorter than the timeout after which the server considers a client without heartbeats dead.
+   */
   private static final Duration STEP = Duration.ofSeconds(20);
 
   private static final int MOST_MESSAGES = 10_000;
 
-  /** What the server finds around it. */
+  /**
+   * The test doubles that the server runs with.
+   */
   private record World(
       MovableTimeSource time, WatchedBroker door, AtomicReference<MovableTimer> timer) {
 
@@ -58,7 +64,9 @@ record TestedServer(ConfigurableApplicationContext context, World world) impleme
         EscrowServer.run(world.surroundings(), arguments.toArray(String[]::new)), world);
   }
 
-  /** One that is as it always is: nobody rules it. */
+  /**
+   * Starts an ordinary server, which the test does not control.
+   */
   static TestedServer startOrdinary(List<String> arguments) {
     return new TestedServer(
         EscrowServer.run(Surroundings.ofMachine(), arguments.toArray(String[]::new)),
@@ -69,7 +77,9 @@ record TestedServer(ConfigurableApplicationContext context, World world) impleme
     Rehearsal.on(context.getBean(NodeLifecycle.class).require());
   }
 
-  /** Clients that are connected stay so: they say what they would have said meanwhile. */
+  /**
+   * Advances the clock in steps. Connected clients stay connected, because their heartbeats are replayed after each step.
+   */
   void advance(long ms) {
     Duration left = Duration.ofMillis(ms);
     while (left.isPositive()) {

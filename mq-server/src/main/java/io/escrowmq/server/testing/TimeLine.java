@@ -24,7 +24,9 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What clients did with messages, the newest thousand lines of it. Thread-safe. */
+/**
+ * Records the clients' operations on messages, and keeps the newest thousand lines. Thread-safe.
+ */
 final class TimeLine {
 
   private static final int MOST_LINES = 1_000;
@@ -38,7 +40,9 @@ final class TimeLine {
     this.time = time;
   }
 
-  /** Adds a line if the call was about messages or a transaction. */
+  /**
+   * Adds a line if the call concerned messages or a transaction.
+   */
   void add(String call, Object request, @Nullable Object answer, @Nullable Throwable failure) {
     Optional<String> what =
         answer instanceof PullAnswer || answer instanceof PopAnswer

@@ -21,12 +21,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts something in front of a broker that writes the time line, makes requests fail as planned,
- * and remembers what clients repeat. Thread-safe.
- *
- * @param timeLine what happened
- * @param failures what is to fail
- * @param clients what clients say all the time
+ * Wraps a broker in a proxy that writes the timeline, injects planned failures, and records the clients' keep-alive requests. Thread-safe.
+ * @param timeLine the record of events
+ * @param failures the planned failures
+ * @param clients the recorded keep-alive requests
  */
 record WatchedBroker(TimeLine timeLine, PlannedFailures failures, SignsOfLife clients) {
 

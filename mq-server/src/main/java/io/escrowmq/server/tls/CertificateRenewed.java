@@ -1,4 +1,6 @@
 package io.escrowmq.server.tls;
 
-/** Published when the REST API shows another certificate. */
+/**
+ * Published when the REST API starts to present a new certificate.
+ */
 public record CertificateRenewed() {}

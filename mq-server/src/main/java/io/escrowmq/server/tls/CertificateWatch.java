@@ -43,9 +43,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
 /**
- * Looks every few seconds at the certificates of all ports. Renewed ones of the REST API and the
- * management port are shown from then on; the other ports take theirs by themselves. What ends soon
- * or cannot be used is told: in the log once, to health, the overview and metrics. Thread-safe.
+ * Checks the certificates of all ports every few seconds. Installs renewed certificates for the REST API and the management port; the other ports reload their own. A certificate that expires soon or cannot be used is logged once, and is reported to health, the overview and the metrics. Thread-safe.
  */
 @Component
 public final class CertificateWatch implements AutoCloseable {
@@ -68,10 +66,9 @@ public final class CertificateWatch implements AutoCloseable {
 
   /**
    * The certificate of a port.
-   *
-   * @param file with it
-   * @param shown finds it in what is made of the files
-   * @param renewal what is to be done with a renewed one
+   * @param file the certificate's file
+   * @param shown extracts the certificate from the loaded files
+   * @param renewal installs a renewed certificate
    */
   private record Watched<T>(
       String port,
@@ -80,7 +77,9 @@ public final class CertificateWatch implements AutoCloseable {
       Function<T, X509Certificate> shown,
       Consumer<T> renewal) {
 
-    /** True if the files are new. */
+    /**
+     * Reloads the files, and returns true if they were renewed.
+     */
     boolean refresh() {
       boolean renewed = files.refresh() == RenewedFiles.Outcome.RENEWED;
       if (renewed) {
@@ -117,7 +116,9 @@ public final class CertificateWatch implements AutoCloseable {
     var _ = timer.scheduleWithFixedDelay(this::look, 0, EVERY_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Each certificate under the protocol that it is set for; others may show it too. */
+  /**
+   * Watches each certificate under the protocol for which it is configured. Other protocols may present it too.
+   */
   private void watchClients(EscrowSettings settings) {
     Set<String> shown =
         NodeSettingsFactory.protocols(settings).values().stream()
@@ -139,7 +140,9 @@ public final class CertificateWatch implements AutoCloseable {
         });
   }
 
-  /** Operators' alerts have these names in labels, so they stay as they are. */
+  /**
+   * Returns the port's name. These names must not change, because operators' alerts use them as labels.
+   */
   private static String portOf(String protocol) {
     return switch (protocol) {
       case "remoting" -> "the port for clients";
@@ -148,18 +151,22 @@ public final class CertificateWatch implements AutoCloseable {
     };
   }
 
-  /** Of a port that takes renewed ones itself. */
+  /**
+   * Watches the certificate of a port that installs renewed certificates itself.
+   */
   private void watch(String port, Use<Identity> reader, Path... files) {
     try {
       RenewedFiles<Identity> renewed = new RenewedFiles<>(List.of(files), reader);
       watched.add(
           new Watched<>(port, files[0].toString(), renewed, it -> it.chain().getFirst(), _ -> {}));
     } catch (IOException | GeneralSecurityException e) {
-      log.debug("{} refuses to start and says why", port, e);
+      log.debug("the certificate of {} cannot be loaded; the port reports this itself when it fails" + " to start", port, e);
     }
   }
 
-  /** A port of the web server is open: the REST API, or the one for health and metrics. */
+  /**
+   * Starts watching when a port of the web server opens: the REST API, or the port for health and metrics.
+   */
   @EventListener
   void opened(WebServerInitializedEvent event) {
     boolean api = event.getApplicationContext().getServerNamespace() == null;
@@ -191,7 +198,9 @@ public final class CertificateWatch implements AutoCloseable {
     }
   }
 
-  /** Open connections go on with what they began with. */
+  /**
+   * Installs a renewed certificate. Open connections keep the previous one.
+   */
   private void show(SslBundle renewed, WebBundle bundle, TomcatWebServer web, Ssl ssl) {
     if (bundle.name().isEmpty()) {
       for (Connector connector : web.getTomcat().getService().findConnectors()) {
@@ -212,13 +221,15 @@ public final class CertificateWatch implements AutoCloseable {
           log.info("{} shows the renewed certificate {}", one.port(), one.file());
         }
         tell(one.state(now()));
-      } catch (RuntimeException e) { // the next look may succeed
+      } catch (RuntimeException e) { // the next check may succeed
         log.warn("{}: the certificate {} was not renewed", one.port(), one.file(), e);
       }
     }
   }
 
-  /** One line when something is new. */
+  /**
+   * Logs a warning only if it differs from the previous one.
+   */
   private void tell(CertificateState state) {
     String warning = state.warning().orElse("");
     String before = told.put(state.port() + state.file(), warning);
@@ -231,7 +242,9 @@ public final class CertificateWatch implements AutoCloseable {
     return Instant.ofEpochMilli(time.nowMs());
   }
 
-  /** What each port with a certificate shows now. */
+  /**
+   * Returns the current state of each port's certificate.
+   */
   public List<CertificateState> states() {
     Instant now = now();
     return watched.stream().map(one -> one.state(now)).toList();

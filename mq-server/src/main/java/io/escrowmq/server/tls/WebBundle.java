@@ -28,17 +28,17 @@ import org.springframework.boot.web.server.WebServerSslBundle;
 import org.springframework.util.ResourceUtils;
 
 /**
- * Certificate and key of a web server in its files: PEM files or a key store, which its settings
- * name directly or as a bundle.
- *
- * @param name of the bundle; empty if the settings name the files
- * @param files that exist; a resource of the class path never changes
+ * The files with a web server's certificate and key: PEM files or a key store, configured directly or as an SSL bundle.
+ * @param name the name of the bundle; empty if the settings name the files directly
+ * @param files the files in the file system; class path resources are omitted because they never change
  */
 public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loading) {
 
   private static final String BUNDLES = "spring.ssl.bundle.";
 
-  /** Those that a web server shows, each for other host names. */
+  /**
+   * Returns the bundles that a web server presents, each for different host names.
+   */
   static List<WebBundle> of(Ssl ssl, Binder binder) {
     List<String> names = new ArrayList<>();
     Stream.of(ssl.getBundle()).filter(WebBundle::isSet).forEach(names::add);
@@ -94,7 +94,9 @@ public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loadi
         .toList();
   }
 
-  /** Empty for what is written into the settings, or within a program's archive. */
+  /**
+   * Returns the file of a location; empty for inline PEM text and for resources inside a jar.
+   */
   private static Optional<Path> file(String location) {
     try {
       return location.contains("-----BEGIN")
@@ -105,7 +107,9 @@ public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loadi
     }
   }
 
-  /** Reads them, and again when they change. */
+  /**
+   * Loads the files, and returns a holder that reloads them when they change.
+   */
   RenewedFiles<SslBundle> open() throws IOException, GeneralSecurityException {
     return new RenewedFiles<>(
         files,
@@ -120,7 +124,9 @@ public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loadi
         });
   }
 
-  /** The framework takes any key with any certificate, and then every connection fails. */
+  /**
+   * Checks that each key matches its certificate. The framework accepts a mismatch, after which every connection fails.
+   */
   private static void requirePairs(SslBundle bundle) throws GeneralSecurityException {
     KeyStore keys = keys(bundle);
     for (KeyManager manager : bundle.getManagers().getKeyManagers()) {
@@ -153,8 +159,8 @@ public record WebBundle(String name, List<Path> files, Supplier<SslBundle> loadi
         }
       }
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a key store that is in use can be read", e);
+      throw new IllegalStateException("the key store in use cannot be read", e);
     }
-    throw new IllegalStateException("a key store that is in use has a certificate");
+    throw new IllegalStateException("the key store in use has no certificate");
   }
 }

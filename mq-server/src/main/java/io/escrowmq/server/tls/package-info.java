@@ -1,6 +1,5 @@
 /**
- * The certificates that this server shows at its ports: renewed where the web server does not do it
- * by itself, and told of before they end. Start at {@code CertificateWatch}.
+ * The certificates that this server presents on its ports. They are reloaded where the web server does not do that itself, and reported before they expire. Start at {@code CertificateWatch}.
  */
 @NullMarked
 package io.escrowmq.server.tls;

@@ -117,7 +117,7 @@ final class BindPolicyTest {
     values.put("escrowmq.allow-insecure-bind", "true");
     assertThat(BindPolicy.check(settings(values), api("127.0.0.1", false)).orElseThrow())
         .startsWith("INSECURE")
-        .contains("changed into requests of another kind", "escrowmq.remoting.tls=enforced");
+        .contains("also as requests of another type", "escrowmq.remoting.tls=enforced");
   }
 
   private static List<HttpListener> api(String address, boolean tls) {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "acl", description = "What users may do with topics, groups and the cluster.")
+@Command(name = "acl", description = "Manages users' permissions on topics, groups and the cluster.")
 final class AclCommand extends Noun {
 
   enum Action {
@@ -33,7 +33,9 @@ final class AclCommand extends Noun {
       return actions;
     }
 
-    /** Each by its own name, so that one of them can be taken away. */
+    /**
+     * Expands ALL into the individual actions, so that one action can be removed.
+     */
     private static Set<Action> single(Set<Action> actions) {
       Set<Action> single = new LinkedHashSet<>(actions.contains(ALL) ? List.of(values()) : actions);
       single.remove(ALL);
@@ -49,32 +51,32 @@ final class AclCommand extends Noun {
     @Parameters(
         index = "1",
         paramLabel = "RESOURCE",
-        description = "Like Topic:orders, Topic:orders*, Group:billing, Group:*, Cluster:*")
+        description = "For example Topic:orders, Topic:orders*, Group:billing, Group:*, Cluster:*")
     String resource = "";
 
     @Parameters(
         index = "2",
         split = ",",
         paramLabel = "ACTION",
-        description = "pub, sub, create, update, delete, get, list, all; several with commas")
+        description = "Comma-separated list of pub, sub, create, update, delete, get, list, all")
     List<Action> actions = List.of();
 
     @Option(
         names = "--from",
         split = ",",
         paramLabel = "ADDRESS",
-        description = "Only from these addresses, like 10.0.0.0/8")
+        description = "Applies only to these source addresses, for example 10.0.0.0/8")
     List<String> addresses = List.of();
 
     @Mixin Reason reason = new Reason();
   }
 
-  @Command(name = "show", description = "What a user may do.")
+  @Command(name = "show", description = "Shows a user's access control list.")
   int show(@Mixin Connection connection, @Parameters(paramLabel = "USER") String user) {
     return print(connection, connection.get(path(user)));
   }
 
-  @Command(name = "allow", description = "Allows a user something, also if that was denied before.")
+  @Command(name = "allow", description = "Allows actions on a resource, replacing an earlier denial.")
   int allow(@Mixin Connection connection, @Mixin Right right) {
     return decide(connection, right, "ALLOW");
   }
@@ -82,15 +84,14 @@ final class AclCommand extends Noun {
   @Command(
       name = "deny",
       description =
-          "Denies a user something. What is not allowed is denied anyway: this makes exceptions"
-              + " from what a wider entry allows.")
+          "Denies actions on a resource. Anything not allowed is denied by default; use" + " this for exceptions to a broader entry.")
   int deny(@Mixin Connection connection, @Mixin Right right) {
     return decide(connection, right, "DENY");
   }
 
   @Command(
       name = "remove",
-      description = "Removes what a user's list says about exactly this resource.")
+      description = "Removes a user's entries for exactly this resource.")
   int remove(
       @Mixin Connection connection,
       @Parameters(index = "0", paramLabel = "USER") String user,
@@ -117,7 +118,9 @@ final class AclCommand extends Noun {
     return put(connection, right.user, decided(before, right, decision), right.reason);
   }
 
-  /** The actions get this decision; other entries about the same lose them. */
+  /**
+   * Returns the entries with this decision for the actions. The actions are removed from opposite entries for the same resource and addresses.
+   */
   static List<Object> decided(JsonNode before, Right right, String decision) {
     List<Object> entries = new ArrayList<>();
     Set<Action> actions = new LinkedHashSet<>(right.actions);

@@ -10,8 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code mq intake}, {@code mq inbox} and {@code mq journal}: the tables that applications have in
- * their databases.
+ * {@code mq intake}, {@code mq inbox} and {@code mq journal}: print the DDL for the tables in applications' databases.
  */
 final class ApplicationTables {
 
@@ -22,10 +21,10 @@ final class ApplicationTables {
 
   @Command(
       name = "inbox",
-      description = "The table by which an application handles each message once.")
+      description = "The table with which an application processes each message only once.")
   static final class OfInbox extends Noun {
 
-    @Command(name = "ddl", description = "Prints the script that makes the table escrow_inbox.")
+    @Command(name = "ddl", description = "Prints the script that creates the table escrow_inbox.")
     int ddl(
         @Mixin Script script,
         @Option(names = "--vendor", required = true, description = VENDOR) String name) {
@@ -35,10 +34,10 @@ final class ApplicationTables {
 
   @Command(
       name = "journal",
-      description = "The table that tells whether an application's transaction committed.")
+      description = "The table that records whether an application's transaction committed.")
   static final class OfJournal extends Noun {
 
-    @Command(name = "ddl", description = "Prints the script that makes the table escrow_tx.")
+    @Command(name = "ddl", description = "Prints the script that creates the table escrow_tx.")
     int ddl(
         @Mixin Script script,
         @Option(names = "--vendor", required = true, description = VENDOR) String name) {
@@ -55,8 +54,7 @@ final class ApplicationTables {
     @Command(
         name = "ddl",
         description =
-            "Prints the script that makes the intake in an application's database: tables, functions,"
-                + " and the rights that roles need. An administrator runs it; servers never do.")
+            "Prints the script that creates the intake in an application's database:" + " tables, functions and the privileges that roles need. An administrator must" + " run it; servers never do.")
     int ddl(
         @Mixin Script script,
         @Option(

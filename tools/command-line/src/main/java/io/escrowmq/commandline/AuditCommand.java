@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "audit", description = "What operators changed, newest first.")
+@Command(name = "audit", description = "Lists the changes made by operators, newest first.")
 final class AuditCommand implements Callable<Integer> {
 
   private static final String PATH = "/api/v1/audit";
@@ -26,30 +26,30 @@ final class AuditCommand implements Callable<Integer> {
       names = "--limit",
       paramLabel = "N",
       defaultValue = "50",
-      description = "Most changes wanted (${DEFAULT-VALUE})")
+      description = "Maximum number of changes (${DEFAULT-VALUE})")
   private int limit;
 
   static final class Wanted {
 
-    @Option(names = "--from", paramLabel = "TIME", description = "Like 2026-11-23T00:00:00Z")
+    @Option(names = "--from", paramLabel = "TIME", description = "Start time, for example 2026-11-23T00:00:00Z")
     @Nullable String from;
 
-    @Option(names = "--to", paramLabel = "TIME", description = "Exclusive (default: now)")
+    @Option(names = "--to", paramLabel = "TIME", description = "End time, exclusive (default: now)")
     @Nullable String to;
 
-    @Option(names = "--user", paramLabel = "NAME", description = "Who made them")
+    @Option(names = "--user", paramLabel = "NAME", description = "Only changes by this user")
     @Nullable String user;
 
     @Option(
         names = "--action",
         paramLabel = "ACTION",
-        description = "Like topic.delete, or topic. for all that happened to topics")
+        description = "For example topic.delete, or topic. for all actions on topics")
     @Nullable String action;
 
     @Option(
         names = "--subject",
         paramLabel = "TEXT",
-        description = "Part of the name of what was changed")
+        description = "Part of the name of the changed resource")
     @Nullable String subject;
 
     Map<String, Object> query() {
@@ -81,7 +81,9 @@ final class AuditCommand implements Callable<Integer> {
         });
   }
 
-  /** What is different; nothing where a thing came or went. */
+  /**
+   * Summarizes the changed fields. Empty for a creation or a deletion.
+   */
   private static String change(JsonNode before, JsonNode after) {
     if (before.isEmpty() || after.isEmpty()) {
       return "";
@@ -104,13 +106,13 @@ final class AuditCommand implements Callable<Integer> {
 
   @Command(
       name = "export",
-      description = "Everything that fits, as CSV for spreadsheets and archives.")
+      description = "Exports all matching changes as CSV, for spreadsheets and archives.")
   int export(
       @Mixin Connection server,
       @Mixin Wanted span,
       @Option(
               names = "--bom",
-              description = "Begin with a byte-order mark, by which Excel knows the letters")
+              description = "Start with a byte-order mark, so that Excel detects the encoding")
           boolean bom,
       @Mixin Output output)
       throws IOException {

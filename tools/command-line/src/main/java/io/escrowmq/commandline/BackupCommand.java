@@ -11,12 +11,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-/** {@code mq backup}: has the running server make a backup, and waits for it. */
+/**
+ * {@code mq backup}: starts a backup on the running server and waits for completion.
+ */
 @Command(
     name = "backup",
     description =
-        "Has a running server make a backup of its store, with every message that was acknowledged"
-            + " when it began. The server goes on taking messages.")
+        "Backs up the store of a running server, including every message acknowledged" + " before the backup starts. The server keeps accepting messages.")
 final class BackupCommand implements Callable<Integer> {
 
   private static final String PATH = "/api/v1/backups";
@@ -29,13 +30,12 @@ final class BackupCommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "DIR",
       description =
-          "The new folder, in the server's directory of backups (setting escrowmq.backup.dir); by"
-              + " default it is named after the time.")
+          "The new folder in the server's backup directory (setting escrowmq.backup.dir);" + " by default it is named after the time.")
   private @Nullable String to;
 
   @Option(
       names = "--verify",
-      description = "Also opens a store on the backup and reads it from end to end.")
+      description = "Also opens a store on the backup and reads all its data.")
   private boolean verify;
 
   private final TimeSource time = TimeSource.system();
@@ -82,7 +82,9 @@ final class BackupCommand implements Callable<Integer> {
     return backup;
   }
 
-  /** In tenths: a line each. */
+  /**
+   * Formats the progress in steps of ten percent, so that each step prints one line.
+   */
   private static String progress(JsonNode backup) {
     long total = Math.max(backup.path("total").asLong(), 1);
     return String.format(

@@ -3,15 +3,17 @@ package io.escrowmq.commandline;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How something is changed that cannot be undone. */
+/**
+ * The options of a command that makes an irreversible change.
+ */
 final class Change {
 
-  @Option(names = "--preview", description = "Only say what would be done")
+  @Option(names = "--preview", description = "Only show what would be done")
   boolean preview;
 
   @Option(names = "--reason", paramLabel = "TEXT", description = "Why")
   @Nullable String reason;
 
-  @Option(names = "--yes", description = "Do not ask")
+  @Option(names = "--yes", description = "Do not ask for confirmation")
   boolean yes;
 }

@@ -6,7 +6,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ScopeType;
 
-/** The root of the command tree: noun, then verb. Each has the options for help that this has. */
+/**
+ * The root of the command tree, in which commands have the form noun, verb. Subcommands inherit the help options.
+ */
 @Command(
     name = "mq",
     description = "Operates a running EscrowMQ server.",
@@ -37,9 +39,11 @@ import picocli.CommandLine.ScopeType;
     })
 public final class Cli extends Noun {
 
-  /** Runs a command in a process of its own and returns its exit code. */
+  /**
+   * Runs a command as the main task of this process and returns its exit code.
+   */
   public static int run(String... args) {
-    // Before anything logs: what a command says is not to be mixed with what engines note.
+    // Set before anything logs, so that engine logs do not mix with the command's output.
     System.setProperty("logback.configurationFile", "logback-cli.xml");
     return run(
         new PrintWriter(System.out, true, System.out.charset()),
@@ -51,7 +55,9 @@ public final class Cli extends Noun {
     return run(new Cli(), out, err, args);
   }
 
-  /** Runs a command as one of ours: the same exit codes, failures explained in the same way. */
+  /**
+   * Runs any command with this tool's exit codes and error reporting.
+   */
   public static int run(Object command, PrintWriter out, PrintWriter err, String... args) {
     CommandLine line = new CommandLine(command);
     line.setOut(out);

@@ -2,7 +2,9 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.spi.storage.OwnCommand;
 
-/** A command that did not work: its exit code, what happened, and what to do. */
+/**
+ * Thrown when a command fails. Carries the exit code, a message and a hint.
+ */
 public final class CliException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -10,7 +12,9 @@ public final class CliException extends RuntimeException {
   private final int exitCode;
   private final String hint;
 
-  /** With an {@link ExitCode}, and what to do: empty if nothing can be said. */
+  /**
+   * Creates an exception with an {@link ExitCode} and a hint, which may be empty.
+   */
   public CliException(int exitCode, String message, String hint) {
     super(OwnCommand.in(message));
     this.exitCode = exitCode;

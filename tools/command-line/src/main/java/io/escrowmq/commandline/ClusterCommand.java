@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "cluster",
-    description = "The server, and others with which it shares or replicates its store.",
+    description = "Manages the server and the other servers that share or replicate its store.",
     subcommands = {
       ClusterStatusCommand.class,
       ClusterDrainCommand.class,
@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
     })
 final class ClusterCommand extends Noun {
 
-  @Command(name = "info", description = "Who the server is, where it listens, how it is.")
+  @Command(name = "info", description = "Shows the server's identity, addresses and health.")
   int info(@Mixin Connection connection) {
     JsonNode answer = connection.get("/api/v1/cluster");
     Table table = new Table("cluster", answer.path("cluster").asString());

@@ -9,20 +9,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-/** {@code mq cluster drain}: before a server is stopped, the others take its shards over. */
+/**
+ * {@code mq cluster drain}: moves a server's shards to other servers before the server is stopped.
+ */
 @Command(
     name = "drain",
     description =
-        "Has the other servers take the shards of this one over, and waits until it may be stopped."
-            + " They move one after the other, so that clients find the rest: that can take minutes."
-            + " The server takes none back before it is started again.")
+        "Moves this server's shards to the other servers and waits until the server may be" + " stopped. The shards move one at a time, so that clients can reach the rest; this" + " can take minutes. The server takes no shards back until it is restarted.")
 final class ClusterDrainCommand implements Callable<Integer> {
 
   private static final String PATH = "/api/v1/cluster/drain";
 
   @Mixin private Connection connection = new Connection();
 
-  @Option(names = "--undo", description = "Lets the server have shards again, without a restart.")
+  @Option(names = "--undo", description = "Lets the server take shards again, without a restart.")
   private boolean undo;
 
   @Override

@@ -9,17 +9,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/** {@code mq cluster member ...}: the servers that keep a replicated store. */
+/**
+ * {@code mq cluster member ...}: manages the members of a replicated store.
+ */
 @Command(
     name = "member",
-    description = "The servers that keep a replicated store. One comes or goes at a time.")
+    description = "Manages the members of a replicated store. Add or remove one member at a time.")
 final class ClusterMemberCommand extends Noun {
 
   private static final String PATH = "/api/v1/cluster/members";
   private static final String ADDRESS =
-      "Its address in escrowmq.storage.raft.members, for example d.bank:9870";
+      "The member's address in escrowmq.storage.raft.members, for example d.bank:9870";
 
-  @Command(name = "list", description = "Who the members are, and whether they have a vote.")
+  @Command(name = "list", description = "Lists the members and whether they vote.")
   int list(@Mixin Connection connection) {
     JsonNode answer = connection.get(PATH);
     if (answer.path("members").isEmpty()) {
@@ -44,8 +46,7 @@ final class ClusterMemberCommand extends Noun {
   @Command(
       name = "add",
       description =
-          "Makes a server a member that was started with itself in escrowmq.storage.raft.members,"
-              + " and waits until it has everything and a vote.")
+          "Adds a server that was started with its own address in" + " escrowmq.storage.raft.members, and waits until it has caught up and votes.")
   int add(
       @Mixin Connection connection,
       @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
@@ -63,8 +64,7 @@ final class ClusterMemberCommand extends Noun {
   @Command(
       name = "remove",
       description =
-          "Has the others go on without a member, lost or not, and waits until they do. A server"
-              + " that still runs may be stopped then.")
+          "Removes a member, whether running or lost, and waits until the others have taken" + " over. A removed server that is still running may then be stopped.")
   int remove(
       @Mixin Connection connection,
       @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
@@ -80,7 +80,9 @@ final class ClusterMemberCommand extends Noun {
         member + " is no member any more, but the others still take over what it serves.");
   }
 
-  /** Waits until the member has the wanted state, and says whether it has. */
+  /**
+   * Waits until the member reaches the expected state, and reports the result.
+   */
   private static int finish(
       Connection connection,
       JsonNode begun,
@@ -100,7 +102,9 @@ final class ClusterMemberCommand extends Noun {
     return done ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /** Empty if it is none. */
+  /**
+   * Returns a member's state, or an empty string if the address is not a member.
+   */
   private static String state(JsonNode answer, String member) {
     for (JsonNode each : answer.path("members")) {
       if (each.path("member").asString().equals(member)) {

@@ -11,8 +11,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
     name = "status",
     description =
-        "Which server leads each shard, which ones keep copies and how far they are behind, and"
-            + " what to do if something is wrong; then the exit code is 1.")
+        "Shows the leader, the replicas and their lag for each shard, and the remedy for" + " any problem; exit code 1 if there is a problem.")
 final class ClusterStatusCommand implements Callable<Integer> {
 
   static final String PATH = "/api/v1/cluster/status";
@@ -70,7 +69,9 @@ final class ClusterStatusCommand implements Callable<Integer> {
         : "All is well: any one server may be stopped.";
   }
 
-  /** What is wrong, a line each, and what to do about it. */
+  /**
+   * Prints each problem and its remedy.
+   */
   static void printTroubles(JsonNode answer, PrintWriter out) {
     for (JsonNode trouble : answer.path("troubles")) {
       out.printf("%s%n  %s%n", trouble.path("text").asString(), trouble.path("remedy").asString());

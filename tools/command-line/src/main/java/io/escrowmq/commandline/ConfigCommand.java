@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.json.JsonMapper;
 
-@Command(name = "config", description = "The settings of a server.")
+@Command(name = "config", description = "Inspects the settings of a server.")
 final class ConfigCommand extends Noun {
 
   private static final String HIDDEN = "(hidden)";
@@ -27,15 +27,14 @@ final class ConfigCommand extends Noun {
   @Command(
       name = "check",
       description =
-          "Prints what counts for a server that is started here, and where each setting comes from;"
-              + " then everything that is wrong. Exit code 1 if the server would not start.")
+          "Prints the effective settings of a server started here, with the source of each," + " followed by all problems. Exit code 1 if the server would not start.")
   int check(
       @Parameters(
               arity = "0..1",
               paramLabel = "FILE",
-              description = "Settings; default: those of this installation")
+              description = "Settings file; default: the file of this installation")
           @Nullable Path file,
-      @Option(names = "--all", description = "Also settings that have their defaults") boolean all,
+      @Option(names = "--all", description = "Also print the settings that have their defaults") boolean all,
       @Option(names = "--json", description = "Print JSON, for scripts") boolean json) {
     SettingsReport report =
         SettingsReport.of(existing(file == null ? InstalledDefaults.settings() : file));
@@ -56,9 +55,8 @@ final class ConfigCommand extends Noun {
   }
 
   /**
-   * The file itself.
-   *
-   * @throws CliException if it cannot be read
+   * Returns the file after checking it.
+   * @throws CliException if the file cannot be read
    */
   static @Nullable Path existing(@Nullable Path file) {
     if (file != null && !Files.isReadable(file)) {
@@ -114,7 +112,9 @@ final class ConfigCommand extends Noun {
             : wrong + (wrong == 1 ? " problem: a" : " problems: a") + " server would not start.");
   }
 
-  /** The same without what nobody should read over a shoulder or in a ticket. */
+  /**
+   * Returns the line with secrets hidden.
+   */
   private static SettingsReport.Line shown(SettingsReport.Line line) {
     String value = line.value();
     if (line.setting().endsWith(".url")) {
@@ -125,7 +125,9 @@ final class ConfigCommand extends Noun {
     return new SettingsReport.Line(line.setting(), value, line.origin());
   }
 
-  /** Whether the value is for the server's eyes only. */
+  /**
+   * Whether the setting's value is a secret.
+   */
   static boolean isSecret(SettingsReport.Line line) {
     return line.setting().matches(".*(password|secret|token)");
   }

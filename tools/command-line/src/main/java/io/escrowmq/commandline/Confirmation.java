@@ -2,18 +2,18 @@ package io.escrowmq.commandline;
 
 import java.io.Console;
 
-/** Asks on a terminal before something is done that cannot be undone. */
+/**
+ * Asks for confirmation on the terminal before an irreversible action.
+ */
 final class Confirmation {
 
   private Confirmation() {}
 
   /**
-   * Asks, and goes on only after a yes. Without a terminal nobody can say it: a script has the
-   * option {@code --yes}, and does not come here.
-   *
-   * @param refusal what has not happened otherwise
+   * Prompts the user and returns only after a yes. Always fails without a terminal; scripts pass {@code --yes} and skip the prompt.
+   * @param refusal the error message if the user does not confirm
    */
-  @SuppressWarnings("SystemConsoleNull") // its signature allows null
+  @SuppressWarnings("SystemConsoleNull") // the signature allows null
   static void require(String question, String refusal) {
     Console console = System.console();
     if (console == null

@@ -39,7 +39,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The options every command has, and the requests they lead to. */
+/**
+ * The connection options common to all commands, and the REST client that uses them.
+ */
 final class Connection {
 
   private static final String DEFAULT_SERVER = "http://127.0.0.1:8080";
@@ -50,7 +52,7 @@ final class Connection {
       names = "--server",
       paramLabel = "URL",
       description =
-          "The server's REST API; default: what <data>/endpoints.json says, else " + DEFAULT_SERVER)
+          "The server's REST API; default: the address in <data>/endpoints.json, otherwise " + DEFAULT_SERVER)
   @Nullable String server;
 
   @Option(
@@ -64,8 +66,7 @@ final class Connection {
       names = "--ca",
       paramLabel = "FILE",
       description =
-          "Certificates to know a server by that uses TLS, or those that signed its own (PEM);"
-              + " default: with --data that of the server, else what Java trusts")
+          "PEM file with the TLS server's certificate or its issuer's; default: with --data" + " the server's own certificate, otherwise Java's trust store")
   @Nullable Path certificates;
 
   @Option(names = "--json", description = "Print JSON, for scripts")
@@ -74,7 +75,7 @@ final class Connection {
   @Option(
       names = "--broker",
       paramLabel = "NAME",
-      description = "Where servers share a store: the broker that is meant")
+      description = "The broker to address, if servers share a store")
   @Nullable String broker;
 
   @Spec(Target.MIXEE)
@@ -92,7 +93,9 @@ final class Connection {
     return get(path + text(query));
   }
 
-  /** As the end of a path; what is empty is left out. */
+  /**
+   * Builds a query string, omitting empty values.
+   */
   static String text(Map<String, Object> query) {
     String text =
         query.entrySet().stream()
@@ -103,10 +106,9 @@ final class Connection {
   }
 
   /**
-   * Copies an answer that may be long.
-   *
-   * @return what the server says about it
-   * @throws CliException also if the answer ends too early
+   * Streams a response that may be large.
+   * @return the response headers
+   * @throws CliException also if the response is truncated
    */
   HttpHeaders download(String path, Map<String, Object> query, Sink target) {
     HttpRequest.Builder request = request(path + text(query)).GET();
@@ -131,9 +133,8 @@ final class Connection {
 
   /**
    * Sends a request.
-   *
-   * @return the answer, a missing node if it has no content
-   * @throws CliException with the exit code for what the server or the network says
+   * @return the response body, or a missing node if the body is empty
+   * @throws CliException with the exit code for the server's error or the network failure
    */
   JsonNode send(String method, String path, @Nullable Object body) {
     BodyPublisher publisher =
@@ -162,7 +163,9 @@ final class Connection {
     command.commandLine().getErr().println("mq: something is left out: " + reason);
   }
 
-  /** Takes all that comes. */
+  /**
+   * Consumes a complete response body.
+   */
   interface Sink {
     void take(InputStream body) throws IOException;
   }
@@ -197,7 +200,9 @@ final class Connection {
     return request;
   }
 
-  /** Without an upgrade to HTTP/2, which some proxies answer with an error. */
+  /**
+   * Uses HTTP/1.1, because some proxies reject an upgrade to HTTP/2.
+   */
   private HttpClient client() {
     HttpClient.Builder client =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE);
@@ -234,7 +239,9 @@ final class Connection {
             : "Start one with './mq server', or name another with --server URL.");
   }
 
-  /** Who asks; from the environment, because others on this machine see command lines. */
+  /**
+   * Reads the credentials from the environment, because other users of this machine can see command lines.
+   */
   private static Optional<String> authorization() {
     String user = System.getenv("MQ_USER");
     String secret = System.getenv("MQ_SECRET");
@@ -245,12 +252,16 @@ final class Connection {
     return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
   }
 
-  /** Path segment or query value, encoded. */
+  /**
+   * Encodes a path segment or a query value.
+   */
   static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /** Prints an answer: all of it as JSON if that is wanted, else as people read it. */
+  /**
+   * Prints a response, as complete JSON if requested and otherwise as text.
+   */
   int print(Object answer, Consumer<PrintWriter> text) {
     if (json) {
       print(answer);
@@ -268,7 +279,9 @@ final class Connection {
     return print(answer, out -> out.println(line));
   }
 
-  /** Says what was done; the server's answer has nothing in it. */
+  /**
+   * Prints a confirmation for a request whose response has no body.
+   */
   int done(String line) {
     if (!json) {
       out().println(line);
@@ -288,7 +301,9 @@ final class Connection {
     return local().map(LocalServer::url).orElse(DEFAULT_SERVER);
   }
 
-  /** True if a server said in the data directory where it listens, and never took it back. */
+  /**
+   * Whether the data directory contains a server's endpoint announcement that was never removed.
+   */
   boolean isAnnounced() {
     return local().isPresent();
   }

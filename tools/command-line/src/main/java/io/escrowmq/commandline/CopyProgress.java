@@ -13,8 +13,7 @@ import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * How far a copy is: a bar that moves on a terminal, a line now and then anywhere else. Used by one
- * thread.
+ * Displays the progress of a copy: a progress bar on a terminal, and periodic lines elsewhere. Not thread-safe.
  */
 public final class CopyProgress implements StorageCopy.Progress {
 
@@ -22,7 +21,9 @@ public final class CopyProgress implements StorageCopy.Progress {
   private static final long LINE_INTERVAL_NANOS = 10_000_000_000L;
   private static final int BAR_WIDTH = 30;
 
-  /** The clock is not asked for every message. */
+  /**
+   * Avoids reading the clock for every message.
+   */
   private static final int EVERY = 256;
 
   private final PrintWriter out;
@@ -36,19 +37,25 @@ public final class CopyProgress implements StorageCopy.Progress {
   private long done;
   private long total;
 
-  /** With where it is shown, and whether that is a terminal. */
+  /**
+   * Creates a display for an output that may be a terminal.
+   */
   public CopyProgress(PrintWriter out, TimeSource time, boolean terminal) {
     this.out = out;
     this.time = time;
     this.terminal = terminal;
   }
 
-  /** True if a person watches. */
+  /**
+   * Whether the process is attached to a terminal.
+   */
   public static boolean isTerminal() {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
-  /** Shows how far a copy is, and explains why it ends too early. */
+  /**
+   * Runs a copy with a progress display, and translates a failure into a command error.
+   */
   static <T> T of(CommandSpec command, Function<StorageCopy.Progress, T> copy) {
     CopyProgress progress =
         new CopyProgress(command.commandLine().getErr(), TimeSource.system(), isTerminal());
@@ -93,7 +100,9 @@ public final class CopyProgress implements StorageCopy.Progress {
     }
   }
 
-  /** Shows how the step ended, if one was begun. */
+  /**
+   * Prints the final state of the current step, if there is one.
+   */
   public void end() {
     if (open) {
       show(time.nanos());

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 @Command(
     name = "dead-letter",
-    description = "Messages that consumer groups gave up: which, why, and sending them again.")
+    description = "Inspects and resends the dead letters of consumer groups.")
 final class DeadLetterCommand extends Noun {
 
   private static final String PATH = "/api/v1/dead-letters";
@@ -25,22 +25,22 @@ final class DeadLetterCommand extends Noun {
 
   static final class Wanted {
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "First sent to this topic")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Only messages first sent to this topic")
     @Nullable String topic;
 
     @Option(
         names = "--search",
         paramLabel = "TEXT",
-        description = "Part of unique id, keys, tag or body")
+        description = "Part of the unique id, keys, tag or body")
     @Nullable String search;
 
     @Option(
         names = "--from",
         paramLabel = "TIME",
-        description = "Dead since then, like 2026-11-23T08:30:00Z")
+        description = "Dead-lettered at or after this time, for example 2026-11-23T08:30:00Z")
     @Nullable String from;
 
-    @Option(names = "--to", paramLabel = "TIME", description = "Dead by then")
+    @Option(names = "--to", paramLabel = "TIME", description = "Dead-lettered up to this time")
     @Nullable String to;
 
     Map<String, Object> query() {
@@ -48,7 +48,7 @@ final class DeadLetterCommand extends Noun {
     }
   }
 
-  @Command(name = "list", description = "Groups that have dead letters.")
+  @Command(name = "list", description = "Lists the groups that have dead letters.")
   int list(@Mixin Connection connection) {
     JsonNode answer = connection.get(PATH);
     return connection.print(
@@ -59,7 +59,7 @@ final class DeadLetterCommand extends Noun {
 
   @Command(
       name = "show",
-      description = "The dead letters of a group, newest first, and of what they died.")
+      description = "Shows the dead letters of a group, newest first, with their reasons.")
   int show(
       @Mixin Connection connection,
       @Mixin Wanted wanted,
@@ -68,7 +68,7 @@ final class DeadLetterCommand extends Noun {
               names = "--limit",
               paramLabel = "N",
               defaultValue = "20",
-              description = "Most letters wanted (${DEFAULT-VALUE})")
+              description = "Maximum number of dead letters (${DEFAULT-VALUE})")
           int limit) {
     JsonNode answer =
         Pages.all(connection, path(group), wanted.query(), "deadLetters", limit, MAX_PAGE);
@@ -107,28 +107,27 @@ final class DeadLetterCommand extends Noun {
 
   static final class Manner {
 
-    @Option(names = "--all", description = "All, or all that the other options find")
+    @Option(names = "--all", description = "All dead letters that match the other options")
     boolean all;
 
-    @Option(names = "--again", description = "Also those that were sent again before")
+    @Option(names = "--again", description = "Include dead letters that were already resent")
     boolean again;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Why; kept with the letters")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, stored with the dead letters")
     @Nullable String reason;
 
-    @Option(names = "--preview", description = "Only say what would be done")
+    @Option(names = "--preview", description = "Only show what would be done")
     boolean preview;
 
-    @Option(names = "--yes", description = "Do not ask")
+    @Option(names = "--yes", description = "Do not ask for confirmation")
     boolean yes;
   }
 
   @Command(
       name = "resend",
       description = {
-        "Sends dead letters again, with all attempts before them.",
-        "Only the group that failed gets them; every group of their topic if its members do not"
-            + " read retries (POP, gRPC)."
+        "Resends dead letters with a fresh set of attempts.",
+        "Only the group that failed receives them. If its members do not read retries (POP," + " gRPC), every group of the topic receives them."
       })
   int resend(
       @Mixin Connection connection,
@@ -138,7 +137,7 @@ final class DeadLetterCommand extends Noun {
       @Parameters(
               paramLabel = "LETTER",
               arity = "0..*",
-              description = "As 'show' names them, like 0-17")
+              description = "Queue and offset as printed by 'show', for example 0-17")
           @Nullable List<String> letters) {
     boolean named = letters != null && !letters.isEmpty();
     if (named == manner.all) {
@@ -165,7 +164,9 @@ final class DeadLetterCommand extends Noun {
     return connection.print(answer, "sent " + described(answer, group));
   }
 
-  /** All that the preview said and no more, in as many requests as that takes. */
+  /**
+   * Resends no more than the previewed dead letters, in as many requests as necessary.
+   */
   private static JsonNode sendAll(
       Connection connection, String group, Map<String, Object> wish, JsonNode preview) {
     wish.put("expected", preview.path("count").asLong());

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "device",
-    description = "Sessions of MQTT clients: who is there, and what waits for whom.")
+    description = "Inspects and ends the sessions of MQTT clients.")
 final class DeviceCommand extends Noun {
 
   private static final String PATH = "/api/v1/devices";
@@ -20,25 +20,27 @@ final class DeviceCommand extends Noun {
 
   static final class Wanted {
 
-    @Option(names = "--id", paramLabel = "TEXT", description = "What the client id begins with")
+    @Option(names = "--id", paramLabel = "TEXT", description = "Prefix of the client id")
     @Nullable String id;
 
     @Option(
         names = "--connected",
         paramLabel = "true|false",
         arity = "1",
-        description = "Only those with a connection, or those without")
+        description = "Only connected, or only disconnected, sessions")
     @Nullable Boolean connected;
 
     @Option(
         names = "--limit",
         paramLabel = "N",
         defaultValue = "100",
-        description = "Most sessions wanted (${DEFAULT-VALUE})")
+        description = "Maximum number of sessions (${DEFAULT-VALUE})")
     int limit;
   }
 
-  /** One session. */
+  /**
+   * The options that identify one session.
+   */
   static final class Named {
 
     @Parameters(paramLabel = "CLIENT_ID")
@@ -47,7 +49,7 @@ final class DeviceCommand extends Noun {
     @Option(
         names = "--of",
         paramLabel = "USER",
-        description = "Whose session it is, where users log in")
+        description = "The session's user, if authentication is enabled")
     @Nullable String user;
 
     Map<String, Object> query() {
@@ -55,7 +57,7 @@ final class DeviceCommand extends Noun {
     }
   }
 
-  @Command(name = "list", description = "Sessions, connected or away.")
+  @Command(name = "list", description = "Lists connected and disconnected sessions.")
   int list(@Mixin Connection connection, @Mixin Wanted wanted) {
     Map<String, Object> query = Fields.of("clientId", wanted.id, "connected", wanted.connected);
     JsonNode answer = Pages.all(connection, PATH, query, "devices", wanted.limit, MAX_PAGE);
@@ -84,7 +86,7 @@ final class DeviceCommand extends Noun {
     return device.path("connected").asBoolean() ? "connected" : "away";
   }
 
-  @Command(name = "show", description = "A session, its filters, and what waits for it.")
+  @Command(name = "show", description = "Shows a session, its filters and its pending messages.")
   int show(@Mixin Connection connection, @Mixin Named named) {
     JsonNode device = connection.get(SESSION, named.query());
     return connection.print(
@@ -106,8 +108,8 @@ final class DeviceCommand extends Noun {
   @Command(
       name = "end",
       description = {
-        "Closes a session's connection, sends its will, and forgets it.",
-        "Says first what is lost, and asks."
+        "Closes a session's connection, publishes its will and deletes the session.",
+        "First shows what would be lost and asks for confirmation."
       })
   int end(@Mixin Connection connection, @Mixin Change change, @Mixin Named named) {
     JsonNode device = connection.get(SESSION, named.query());

@@ -36,7 +36,9 @@ import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code mq doctor}: looks at this machine and a server on it, and says what to change. */
+/**
+ * {@code mq doctor}: checks this machine and a server on it, and recommends fixes.
+ */
 @Command(
     name = "doctor",
     description =
@@ -46,7 +48,9 @@ final class DoctorCommand implements Callable<Integer> {
 
   private static final int WANTED_JAVA = 25;
 
-  /** Times of messages, leases and certificates are compared between machines. */
+  /**
+   * The tolerated clock skew. Timestamps of messages, leases and certificates are compared across machines.
+   */
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(5);
 
   @Mixin private Connection connection;
@@ -54,7 +58,7 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Settings of the server; default: those of this installation")
+      description = "The server's settings file; default: the file of this installation")
   private @Nullable Path config;
 
   private final TimeSource time;
@@ -63,21 +67,24 @@ final class DoctorCommand implements Callable<Integer> {
   private final HostNames names;
   private final List<Finding> findings = new ArrayList<>();
 
-  /** For this machine. */
+  /**
+   * Creates the command for this machine.
+   */
   DoctorCommand() {
     this(TimeSource.system(), Disk.real(), System.getProperty("user.name"));
   }
 
-  /** The same with another clock, disk and account. */
+  /**
+   * Creates the command with another clock, disk and account.
+   */
   DoctorCommand(TimeSource time, Disk disk, String account) {
     this(time, disk, account, HostNames.ofThisMachine());
   }
 
   /**
-   * For what a test makes of it.
-   *
-   * @param account that would start a server
-   * @param names what host names mean here
+   * For tests.
+   * @param account the account that would start a server
+   * @param names resolves host names
    */
   DoctorCommand(TimeSource time, Disk disk, String account, HostNames names) {
     this.names = names;
@@ -138,7 +145,9 @@ final class DoctorCommand implements Callable<Integer> {
     return report;
   }
 
-  /** True if there is a server, whatever it says. */
+  /**
+   * Checks the running server. Returns true if a server exists, healthy or not.
+   */
   private boolean server() {
     try {
       Instant before = Instant.ofEpochMilli(time.nowMs());
@@ -168,9 +177,8 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   /**
-   * What else is wrong, such as between the servers of a store.
-   *
-   * @param known was said already
+   * Adds the other problems, such as those between the servers of a store.
+   * @param known a problem that was already reported
    */
   private void health(String known) {
     for (JsonNode trouble : connection.get("/api/v1/cluster/status").path("troubles")) {
@@ -181,7 +189,9 @@ final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  /** Compares the server's clock, which tells full seconds, with this machine's. */
+  /**
+   * Compares the server's clock, which has a resolution of one second, with this machine's.
+   */
   private void clock(String date, Instant before, Instant after) {
     Instant there = ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
     Duration ahead = Duration.between(after, there);
@@ -198,7 +208,9 @@ final class DoctorCommand implements Callable<Integer> {
                 + " transactions, and certificates, are judged by them."));
   }
 
-  /** The ports that the server would take, by what they are for; picked ones are always free. */
+  /**
+   * Returns the ports that the server would bind, by role. Omits ports configured as 0, which are always free.
+   */
   private static Map<String, Integer> ports(SettingsReport report) {
     Map<String, Integer> ports = new LinkedHashMap<>(NodeSettingsFactory.ports(report.settings()));
     ports.put("http", report.httpPort());

@@ -10,7 +10,9 @@ public final class ExitCode {
   public static final int NO_PERMISSION = 5;
   public static final int NO_CONNECTION = 6;
 
-  /** There is an answer, and it lacks what the server no longer has, or a broker that is silent. */
+  /**
+   * The result is incomplete, because the server has deleted some data or a broker did not respond.
+   */
   public static final int INCOMPLETE = 7;
 
   private ExitCode() {}

@@ -4,12 +4,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a request says, by the names of the REST API. */
+/**
+ * Builds the fields of a REST request.
+ */
 final class Fields {
 
   private Fields() {}
 
-  /** Names and values in turn; a value that is null is left out with its name. */
+  /**
+   * Takes alternating names and values, and omits null values.
+   */
   static Map<String, Object> of(@Nullable Object... namesAndValues) {
     Map<String, Object> fields = new LinkedHashMap<>();
     for (int i = 0; i < namesAndValues.length; i += 2) {

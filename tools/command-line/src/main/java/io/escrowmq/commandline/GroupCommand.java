@@ -11,10 +11,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "group", description = "Consumer groups.")
+@Command(name = "group", description = "Manages consumer groups.")
 final class GroupCommand extends Noun {
 
-  @Command(name = "list", description = "All groups.")
+  @Command(name = "list", description = "Lists all groups.")
   int list(@Mixin Connection connection) {
     JsonNode answer = connection.get("/api/v1/groups");
     return connection.print(
@@ -29,7 +29,7 @@ final class GroupCommand extends Noun {
                         group.path("lag").isNumber() ? group.path("lag").asLong() : "-")));
   }
 
-  @Command(name = "describe", description = "A group, its members, and where it is in each queue.")
+  @Command(name = "describe", description = "Shows a group, its members and its offset in each queue.")
   int describe(@Mixin Connection connection, @Parameters(paramLabel = "GROUP") String group) {
     JsonNode answer = connection.get(path(group));
     return connection.print(
@@ -64,24 +64,24 @@ final class GroupCommand extends Noun {
 
   static final class Place {
 
-    @Option(names = "--earliest", description = "With the oldest message that is there")
+    @Option(names = "--earliest", description = "Start at the oldest available message")
     boolean earliest;
 
-    @Option(names = "--latest", description = "With the next message that comes")
+    @Option(names = "--latest", description = "Start at the next new message")
     boolean latest;
 
     @Option(
         names = "--at",
         paramLabel = "TIME",
-        description = "With the first message stored then or later, like 2026-12-01T00:00:00Z")
+        description = "Start at the first message stored at or after this time, for example" + " 2026-12-01T00:00:00Z")
     @Nullable String at;
   }
 
   @Command(
       name = "reset",
       description = {
-        "Moves a group in a topic: it gets messages again, or skips some.",
-        "Says first how many, and asks."
+        "Resets a group's offsets in a topic, so that messages are redelivered or skipped.",
+        "First shows how many and asks for confirmation."
       })
   int reset(
       @Mixin Connection connection,
@@ -125,8 +125,8 @@ final class GroupCommand extends Noun {
   @Command(
       name = "delete",
       description = {
-        "Deletes a group that nobody consumes in, with its dead letters.",
-        "Says first what is lost, and asks."
+        "Deletes a group that has no active consumers, including its dead letters.",
+        "First shows what would be lost and asks for confirmation."
       })
   int delete(
       @Mixin Connection connection,

@@ -17,7 +17,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Transactions that are decided together: first in numbers, then exactly those. */
+/**
+ * Decides several transactions together: first previews the counts, then decides exactly the previewed transactions.
+ */
 final class ManyTransactions {
 
   private static final String PATH = "/api/v1/transactions/decisions";
@@ -26,31 +28,35 @@ final class ManyTransactions {
   private static final int MOST_REFUSED_SHOWN = 20;
   private static final JsonMapper JSON = new JsonMapper();
 
-  @Parameters(paramLabel = "HANDLE", arity = "0..*", description = "One or several")
+  @Parameters(paramLabel = "HANDLE", arity = "0..*", description = "One or more transaction handles")
   @Nullable List<String> handles;
 
   @Option(
       names = "--all",
-      description = "All that the other options find; without --state, the parked ones")
+      description = "All transactions that match the other options; without --state, the parked ones")
   boolean all;
 
   @Mixin TransactionCommand.Wanted wanted = new TransactionCommand.Wanted();
 
-  @Option(names = "--proposed", description = "Those only that somebody proposed to decide so")
+  @Option(names = "--proposed", description = "Only transactions for which this decision is proposed")
   boolean proposed;
 
-  @Option(names = "--preview", description = "Only say which they are")
+  @Option(names = "--preview", description = "Only show the matching transactions")
   boolean preview;
 
-  @Option(names = "--yes", description = "Do not ask")
+  @Option(names = "--yes", description = "Do not ask for confirmation")
   boolean yes;
 
-  /** The only one that is meant; null if several are, or if it is only looked at. */
+  /**
+   * Returns the handle if exactly one transaction is to be decided; null for several or for a preview.
+   */
   @Nullable String single() {
     return !all && !preview && handles != null && handles.size() == 1 ? handles.getFirst() : null;
   }
 
-  /** Does it or says what would be done: commit, rollback or rearm. */
+  /**
+   * Applies or previews a commit, rollback or rearm.
+   */
   int decide(Connection connection, TransactionCommand.ByHand hand, String decision) {
     if (all == (handles != null && !handles.isEmpty())) {
       throw new CliException(
@@ -100,7 +106,7 @@ final class ManyTransactions {
       cursor = answer.path("nextCursor").asString(null);
       more = all ? cursor != null : at < named.size();
     } while (more);
-    // Those that are decided already are named too: the server says how each of them was.
+    // Include the handles that are already decided, so that the server reports the result for each.
     found.addAll(preview ? List.of() : named);
     ArrayNode list = sum.putArray("handles");
     found.forEach(list::add);

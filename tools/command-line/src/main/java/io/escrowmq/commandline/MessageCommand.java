@@ -20,20 +20,22 @@ final class MessageCommand extends Noun {
   private static final String PATH = "/api/v1/messages";
   private static final int MOST_IN_CELL = 60;
 
-  /** What the server gives at once. */
+  /**
+   * The server's maximum page size.
+   */
   private static final int MOST_IN_PAGE = 500;
 
   @Command(
       name = "get",
-      description = "Visible messages by key or id; exit code 3 if there is none.")
+      description = "Finds visible messages by key or id; exit code 3 if there is none.")
   int get(
       @Mixin Connection connection,
       @Option(names = "--topic", paramLabel = "TOPIC") @Nullable String topic,
-      @Option(names = "--key", paramLabel = "KEY", description = "A word of its KEYS property")
+      @Option(names = "--key", paramLabel = "KEY", description = "One of the keys in the KEYS property")
           @Nullable String key,
       @Option(names = "--id", paramLabel = "ID", description = "Unique id or offset message id")
           @Nullable String id,
-      @Option(names = "--limit", paramLabel = "N", description = "Most messages wanted")
+      @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages")
           @Nullable Integer limit) {
     JsonNode answer =
         connection.get(PATH, Fields.of("topic", topic, "key", key, "id", id, "limit", limit));
@@ -62,7 +64,7 @@ final class MessageCommand extends Noun {
         description = "With --queue: from this offset on, oldest first")
     @Nullable Long offset;
 
-    @Option(names = "--from", paramLabel = "TIME", description = "Like 2026-11-23T08:30:00Z")
+    @Option(names = "--from", paramLabel = "TIME", description = "Start time, for example 2026-11-23T08:30:00Z")
     @Nullable String from;
 
     @Option(names = "--to", paramLabel = "TIME")
@@ -79,7 +81,7 @@ final class MessageCommand extends Noun {
     }
   }
 
-  @Command(name = "browse", description = "The newest messages of a topic, or those at an offset.")
+  @Command(name = "browse", description = "Lists the newest messages of a topic, or the messages at an offset.")
   int browse(
       @Mixin Connection connection,
       @Mixin Place place,
@@ -88,7 +90,7 @@ final class MessageCommand extends Noun {
               names = "--limit",
               paramLabel = "N",
               defaultValue = "20",
-              description = "Most messages wanted, up to 500 (${DEFAULT-VALUE})")
+              description = "Maximum number of messages, up to 500 (${DEFAULT-VALUE})")
           int limit) {
     Map<String, Object> query = place.query();
     query.put("topic", topic);
@@ -113,7 +115,7 @@ final class MessageCommand extends Noun {
 
   @Command(
       name = "show",
-      description = "A message, what happened to it, and where it stands in each group.")
+      description = "Shows a message, its history and its state in each group.")
   int show(
       @Mixin Connection connection,
       @Parameters(paramLabel = "TOPIC") String topic,
@@ -132,7 +134,9 @@ final class MessageCommand extends Noun {
         });
   }
 
-  /** The text keeps its lines; what else steers a terminal does not get there. */
+  /**
+   * Prints a body with its line breaks, replacing other control characters.
+   */
   static void printBody(JsonNode preview, PrintWriter out) {
     preview
         .path("text")
@@ -153,7 +157,9 @@ final class MessageCommand extends Noun {
         .print(out);
   }
 
-  /** What a message has besides its body. */
+  /**
+   * The options for a message's metadata.
+   */
   static final class Labels {
 
     @Option(names = "--key", paramLabel = "KEY", description = "Repeatable")
@@ -165,7 +171,7 @@ final class MessageCommand extends Noun {
     @Option(
         names = "--ordering-key",
         paramLabel = "KEY",
-        description = "Messages with the same one stay in order; the key of a stream's table")
+        description = "Messages with the same ordering key stay in order; also the key of a stream's table")
     @Nullable String orderingKey;
 
     @Option(names = "--property", paramLabel = "NAME=VALUE", description = "Repeatable")
@@ -174,10 +180,12 @@ final class MessageCommand extends Noun {
     @Option(
         names = "--deliver-at",
         paramLabel = "TIME",
-        description = "Not visible before, like 2026-11-23T08:30:00Z")
+        description = "Earliest delivery time, for example 2026-11-23T08:30:00Z")
     @Nullable String deliverAt;
 
-    /** The server takes the ordering key as one of them. */
+    /**
+     * Includes the ordering key, which the server expects as a property.
+     */
     private Map<String, String> allProperties() {
       Map<String, String> all = new LinkedHashMap<>(properties == null ? Map.of() : properties);
       if (orderingKey != null) {
@@ -187,7 +195,7 @@ final class MessageCommand extends Noun {
     }
   }
 
-  @Command(name = "send", description = "Sends a message, for example to try a consumer.")
+  @Command(name = "send", description = "Sends a message, for example to test a consumer.")
   int send(
       @Mixin Connection connection,
       @Mixin Labels labels,
@@ -223,7 +231,9 @@ final class MessageCommand extends Noun {
     return list.valueStream().map(JsonNode::asString).collect(Collectors.joining(" "));
   }
 
-  /** A body's beginning in a cell of a table. */
+  /**
+   * Shortens a body to fit a table cell.
+   */
   static String beginning(JsonNode preview) {
     String text = preview.path("text").asString().strip().replaceAll("\\s+", " ");
     return text.length() > MOST_IN_CELL ? text.substring(0, MOST_IN_CELL) + "..." : text;
@@ -251,7 +261,9 @@ final class MessageCommand extends Noun {
         .row("  properties", message.path("properties"));
   }
 
-  /** Few topics have ordering keys, but there they tell the messages apart. */
+  /**
+   * Builds the table. The ordering key column appears only if a message has an ordering key.
+   */
   private static Table table(JsonNode messages) {
     boolean ordered = messages.valueStream().anyMatch(it -> it.has("orderingKey"));
     List<String> header = new ArrayList<>(List.of("QUEUE", "OFFSET", "STORED", "KEYS", "TAG"));

@@ -9,25 +9,24 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * A user's new secret: asked for on the terminal or read from a file. Never an argument: others on
- * this machine see command lines, and shells remember them.
+ * Obtains a user's new secret from the terminal or from a file. The secret is never an argument, because other users of this machine can see command lines and shells keep a history.
  */
 final class NewSecret {
 
-  @Option(names = "--secret", description = "Ask for a new secret on this terminal")
+  @Option(names = "--secret", description = "Prompt for a new secret on this terminal")
   boolean asked;
 
   @Option(
       names = "--secret-file",
       paramLabel = "FILE",
-      description = "Take the new secret from the first line of this file")
+      description = "Read the new secret from the first line of this file")
   @Nullable Path file;
 
   boolean wanted() {
     return asked || file != null;
   }
 
-  @SuppressWarnings("SystemConsoleNull") // its signature allows null
+  @SuppressWarnings("SystemConsoleNull") // the signature allows null
   String read(String user) {
     if (file != null) {
       return fromFile(file);

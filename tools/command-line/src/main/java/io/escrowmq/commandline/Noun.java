@@ -5,7 +5,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A word after which another one says what to do. */
+/**
+ * The base class of a command that only groups subcommands.
+ */
 abstract class Noun implements Runnable {
 
   @Spec private CommandSpec spec;
@@ -18,12 +20,16 @@ abstract class Noun implements Runnable {
             : "What to do: " + String.join(", ", spec.subcommands().keySet()) + "?");
   }
 
-  /** For what a command prints that asks no server. */
+  /**
+   * Returns the output for commands that do not contact a server.
+   */
   final PrintWriter out() {
     return spec.commandLine().getOut();
   }
 
-  /** An error of whoever typed what follows this word. */
+  /**
+   * Creates a usage error for this command.
+   */
   final ParameterException wrong(String message) {
     return new ParameterException(spec.commandLine(), message);
   }

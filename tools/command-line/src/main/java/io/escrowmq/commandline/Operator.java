@@ -4,7 +4,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who acts, where the server does not ask its users. */
+/**
+ * The operator's name, for servers without authentication.
+ */
 final class Operator {
 
   private static final String HOSTNAME = "HOSTNAME";
@@ -13,10 +15,12 @@ final class Operator {
       names = "--as",
       paramLabel = "NAME@HOST",
       description =
-          "Who you are, where the server does not ask its users (default: your user and host)")
+          "Your name, for servers without authentication (default: your user and host)")
   @Nullable String operator;
 
-  /** The name to send; empty where the server knows its users. */
+  /**
+   * Returns the name to send; empty if credentials identify the user.
+   */
   Optional<String> name() {
     if (operator != null) {
       return Optional.of(operator);

@@ -13,20 +13,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where an export goes. */
+/**
+ * The destination of an export.
+ */
 final class Output {
 
   @Option(
       names = "--output",
       paramLabel = "FILE",
-      description = "Where to write (default: standard output)")
+      description = "Output file (default: standard output)")
   @Nullable Path file;
 
   /**
-   * Writes an answer that may be long. A file gets its name, or replaces one, only when all of it
-   * is there.
-   *
-   * @return what the server says about it
+   * Writes a response that may be large. A file is created or replaced only after the response is complete.
+   * @return the response headers
    */
   HttpHeaders write(Connection connection, String path, Map<String, Object> query)
       throws IOException {

@@ -10,31 +10,37 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Lists that the server gives in pages. */
+/**
+ * Reads lists that the server returns in pages.
+ */
 final class Pages {
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** Where to go on; absent at the end. */
+  /**
+   * The field with the cursor for the next page; absent at the end.
+   */
   private static final String NEXT = "nextCursor";
 
-  /** How many entries the server looked at. */
+  /**
+   * The field with the number of entries that the server scanned.
+   */
   private static final String SCANNED = "scanned";
 
-  /** Then it is better to say how far the search is than to go on without a word. */
+  /**
+   * After this time, a search stops and reports its position instead of continuing silently.
+   */
   private static final Duration LONGEST_SEARCH = Duration.ofSeconds(20);
 
   private Pages() {}
 
   /**
-   * Reads pages until there are enough entries. A search that may go through any number of messages
-   * ends after some seconds: its answers say in {@code backTo} how far it is.
-   *
-   * @param query without limit and cursor
-   * @param list name of the member with the entries
-   * @param limit most entries wanted
-   * @param maxPage most entries that the server gives at once
-   * @return the last answer with the entries of all
+   * Reads pages until there are enough entries. A search that may scan an unbounded number of messages stops after a timeout; {@code backTo} in its responses gives the position reached.
+   * @param query the query without limit and cursor
+   * @param list the name of the field with the entries
+   * @param limit the maximum number of entries
+   * @param maxPage the server's maximum page size
+   * @return the last response, with the entries of all pages
    */
   static ObjectNode all(
       Connection connection,
@@ -62,7 +68,9 @@ final class Pages {
     return answer.has(SCANNED) ? answer.put(SCANNED, scanned) : answer;
   }
 
-  /** Says how to see more, if there is more. */
+  /**
+   * Prints a hint if there are more entries.
+   */
   static void more(PrintWriter out, JsonNode answer) {
     if (answer.hasNonNull(NEXT)) {
       out.println("There are more: raise --limit.");

@@ -5,10 +5,12 @@ import picocli.CommandLine.Option;
 
 final class Reason {
 
-  @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit log")
+  @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, for the audit log")
   @Nullable String text;
 
-  /** For the end of a path; empty without a reason. */
+  /**
+   * Returns the query string for the reason; empty without a reason.
+   */
   String query() {
     return Connection.text(Fields.of("reason", text));
   }

@@ -14,12 +14,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code mq restore}: a store of a backup, for a server to be started on. */
+/**
+ * {@code mq restore}: creates a store from a backup, on which a server can then be started.
+ */
 @Command(
     name = "restore",
     description =
-        "Makes a store of a backup where none is, of the same engine or any other, and reads it"
-            + " from end to end. Its server is started afterwards.")
+        "Creates a new store from a backup, with the same or another engine, and reads all" + " its data back. Start the server afterwards.")
 final class RestoreCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
@@ -37,8 +38,7 @@ final class RestoreCommand implements Callable<Integer> {
       names = "--from-shard",
       paramLabel = "N",
       description =
-          "Which shard goes into a store of another engine, if the backup is of a replicated store"
-              + " with several.")
+          "The shard to restore into a store of another engine, if the backup is of a" + " replicated store with several shards.")
   private int fromShard = Side.ONLY_SHARD;
 
   private final TimeSource time = TimeSource.system();

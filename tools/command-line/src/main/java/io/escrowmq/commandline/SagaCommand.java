@@ -12,12 +12,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "saga", description = "Sagas: how far they are, and what to do when one hangs.")
+@Command(name = "saga", description = "Inspects sagas and resolves stuck ones.")
 final class SagaCommand extends Noun {
   private static final String PATH = "/api/v1/sagas";
   private static final int MAX_PAGE = 1000;
 
-  /** Those of steps that wait for an answer. */
+  /**
+   * The states of steps that are waiting for a reply.
+   */
   private static final Set<String> ASKED =
       Set.of("COMPOSING", "DOING", "SETTLING", "CONFIRMING", "UNDOING");
 
@@ -26,7 +28,7 @@ final class SagaCommand extends Noun {
         names = "--status",
         paramLabel = "STATUSES",
         description =
-            "parked, failing, turning-back, running, complete, undone; several with commas")
+            "Comma-separated list of parked, failing, turning-back, running, complete, undone")
     @Nullable String status;
 
     @Option(names = "--saga", paramLabel = "NAME")
@@ -35,18 +37,20 @@ final class SagaCommand extends Noun {
     @Option(
         names = "--key",
         paramLabel = "KEY",
-        description = "With which it was started; ended sagas are listed too. Quickest with --saga")
+        description = "The key with which the saga was started; also lists ended sagas. Fastest with --saga")
     @Nullable String key;
 
     @Option(
         names = "--limit",
         paramLabel = "N",
         defaultValue = "100",
-        description = "Most sagas wanted (${DEFAULT-VALUE})")
+        description = "Maximum number of sagas (${DEFAULT-VALUE})")
     int limit;
   }
 
-  /** One answer for one step. */
+  /**
+   * The options for a manual reply to one step.
+   */
   static final class Said {
     @Option(names = "--step", required = true, paramLabel = "STEP")
     String step = "";
@@ -56,19 +60,19 @@ final class SagaCommand extends Noun {
         required = true,
         paramLabel = "OUTCOME",
         description =
-            "done (it is doing or settling), refused (settling), undone (undoing) or confirmed (confirming)")
+            "done (if the step is doing or settling), refused (settling), undone (undoing)" + " or confirmed (confirming)")
     String outcome = "";
 
     @Option(
         names = "--answer",
         paramLabel = "JSON",
-        description = "With done: what the step would have answered, be it null")
+        description = "With done: the reply that the step would have sent, which may be null")
     @Nullable String answer;
   }
 
   @Command(
       name = "list",
-      description = "Sagas: the open ones, those that need somebody first; or as the options say.")
+      description = "Lists sagas; by default the open ones, starting with those that need an operator.")
   int list(@Mixin Connection connection, @Mixin Wanted wanted) {
     Map<String, Object> query =
         Fields.of("status", wanted.status, "saga", wanted.saga, "key", wanted.key);
@@ -101,7 +105,7 @@ final class SagaCommand extends Noun {
 
   @Command(
       name = "show",
-      description = "A saga, its commands and answers, and what happened to it.")
+      description = "Shows a saga with its commands, replies and history.")
   int show(@Mixin Connection connection, @Parameters(paramLabel = "ID") String id) {
     JsonNode answer = connection.get(path(id, ""));
     JsonNode saga = answer.path("saga");
@@ -156,7 +160,9 @@ final class SagaCommand extends Noun {
         beginning(step.path("answer").asString("-")));
   }
 
-  /** With {@code --json} there is more. */
+  /**
+   * Shortens a payload for a table cell; {@code --json} shows more.
+   */
   private static String beginning(String json) {
     String line = json.replaceAll("\\s+", " ");
     return line.length() <= 60 ? line : line.substring(0, 57) + "...";
@@ -164,7 +170,7 @@ final class SagaCommand extends Noun {
 
   @Command(
       name = "retry",
-      description = "Sends what waits for an answer again, at once; also of a parked saga.")
+      description = "Immediately resends the requests that are waiting for a reply, also for a parked saga.")
   int retry(
       @Mixin Connection connection,
       @Mixin TransactionCommand.ByHand hand,
@@ -175,7 +181,7 @@ final class SagaCommand extends Noun {
   @Command(
       name = "turn-back",
       description =
-          "Undoes a saga as if its time limit had passed. A pivot that was sent is asked first, and may say that it is done.")
+          "Undoes a saga as if its time limit had expired. A pivot that was already sent is" + " queried first, and may report that it is done.")
   int turnBack(
       @Mixin Connection connection,
       @Mixin TransactionCommand.ByHand hand,
@@ -185,7 +191,7 @@ final class SagaCommand extends Noun {
 
   @Command(
       name = "answer",
-      description = "Answers for a step whose service cannot. Make it true in that service first.")
+      description = "Replies on behalf of a step whose service cannot reply. First bring that service" + " into the matching state.")
   int answer(
       @Mixin Connection connection,
       @Mixin TransactionCommand.ByHand hand,
@@ -196,7 +202,7 @@ final class SagaCommand extends Noun {
     return steer(connection, id, "/answer", wish);
   }
 
-  @Command(name = "withdraw", description = "Takes back what was proposed about a saga.")
+  @Command(name = "withdraw", description = "Withdraws the proposed action on a saga.")
   int withdraw(
       @Mixin Connection connection,
       @Mixin TransactionCommand.ByHand hand,
@@ -207,7 +213,7 @@ final class SagaCommand extends Noun {
   @Command(
       name = "ddl",
       description =
-          "Prints the script that makes the table escrow_step in the database of a step's service.")
+          "Prints the script that creates the table escrow_step in the database of a step's" + " service.")
   int ddl(
       @Mixin Script script,
       @Option(names = "--vendor", required = true, description = ApplicationTables.VENDOR)

@@ -6,14 +6,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Spec.Target;
 
-/** What a command prints that needs no server. */
+/**
+ * A mixin for commands that print a script without contacting a server.
+ */
 @Command
 final class Script {
 
   @Spec(Target.MIXEE)
   private CommandSpec command;
 
-  /** Prints a script, or says why the options make none. */
+  /**
+   * Prints a script, or reports invalid options as a usage error.
+   */
   int print(Supplier<String> text) {
     command.commandLine().getOut().print(Typed.parse(command, text));
     return ExitCode.OK;

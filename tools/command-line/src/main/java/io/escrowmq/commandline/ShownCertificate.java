@@ -21,7 +21,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Why a server's certificate was refused, in terms of what the server shows. */
+/**
+ * Explains a TLS failure by inspecting the certificate that the server presents.
+ */
 final class ShownCertificate {
 
   private static final int PATIENCE_MS = 5000;
@@ -29,11 +31,10 @@ final class ShownCertificate {
   private ShownCertificate() {}
 
   /**
-   * What is wrong with it and what to do about it.
-   *
-   * @param server that was refused
-   * @param refusal what the connection failed with
-   * @param now the time by which certificates end
+   * Returns an exception that describes the problem and its remedy.
+   * @param server the server whose certificate was rejected
+   * @param refusal the connection's failure
+   * @param now the time against which validity is checked
    */
   static CliException explain(URI server, SSLException refusal, Instant now) {
     @Nullable X509Certificate shown = look(server).orElse(null);
@@ -64,7 +65,9 @@ final class ShownCertificate {
     return new CliException(ExitCode.NO_CONNECTION, what, hint);
   }
 
-  /** Names and addresses that a certificate is for. */
+  /**
+   * Returns the names and addresses for which a certificate is valid.
+   */
   private static String names(X509Certificate certificate) {
     try {
       @Nullable Collection<List<?>> names = certificate.getSubjectAlternativeNames();
@@ -79,7 +82,9 @@ final class ShownCertificate {
     return certificate.getSubjectX500Principal().getName();
   }
 
-  /** Begins to connect, and breaks off when the certificate is there: nothing is sent. */
+  /**
+   * Starts a handshake and aborts it once the certificate has arrived, so no request is sent.
+   */
   private static Optional<X509Certificate> look(URI server) {
     AtomicReference<@Nullable X509Certificate> shown = new AtomicReference<>();
     try {
@@ -96,12 +101,14 @@ final class ShownCertificate {
         }
       }
     } catch (IOException | GeneralSecurityException e) {
-      return Optional.ofNullable(shown.get()); // the onlooker always breaks off
+      return Optional.ofNullable(shown.get()); // the trust manager always aborts the handshake
     }
     return Optional.ofNullable(shown.get());
   }
 
-  /** Trusts nobody, and remembers what was shown. */
+  /**
+   * Rejects every certificate and records the one presented.
+   */
   private record Onlooker(AtomicReference<@Nullable X509Certificate> shown)
       implements X509TrustManager {
 
@@ -115,7 +122,7 @@ final class ShownCertificate {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      throw new CertificateException("this side only asks servers");
+      throw new CertificateException("this trust manager does not verify client certificates");
     }
 
     @Override

@@ -9,7 +9,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
 
-/** {@code mq storage}: what concerns a store without a running server. */
+/**
+ * {@code mq storage}: operations on a store without a running server.
+ */
 @Command(
     name = "storage",
     description = "Prepares and checks storage engines, and moves data between them.",
@@ -43,7 +45,7 @@ final class StorageCommand extends Noun {
         names = "--schema",
         paramLabel = "NAME",
         defaultValue = "escrowmq",
-        description = "With --shards: the schema that the URL names (${DEFAULT-VALUE}).")
+        description = "With --shards: the schema named in the URL (${DEFAULT-VALUE}).")
     private String schema = "escrowmq";
 
     @Override
@@ -59,18 +61,16 @@ final class StorageCommand extends Noun {
   }
 
   /**
-   * Only the name of a program of its own, which the script starts in place of this one. So this
-   * runs only where there is no script, as in the container image.
+   * A placeholder for a separate program, which the launcher script starts instead of this command. This code runs only where there is no script, as in the container image.
    */
   @Command(
       name = "check",
       description =
-          "Runs the contract tests of the jdbc engine in an empty schema of your database, and"
-              + " measures it.")
+          "Runs the contract tests of the jdbc engine in an empty schema of your database," + " and measures its performance.")
   static final class Check implements Callable<Integer> {
 
     @Unmatched
-    @SuppressWarnings("UnusedVariable") // Taken so that none is repeated: one may be a password.
+    @SuppressWarnings("UnusedVariable") // Accepted so that no error message echoes an option, which may be a password.
     private List<String> options = List.of();
 
     @Override

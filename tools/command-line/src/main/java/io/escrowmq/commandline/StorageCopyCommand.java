@@ -14,14 +14,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code mq storage copy}: the data of a stopped server, into another engine. */
+/**
+ * {@code mq storage copy}: copies the data of a stopped server into a store of another engine.
+ */
 @Command(
     name = "copy",
     description =
-        "Moves the data of a stopped server into an empty store of any engine: messages with their"
-            + " offsets and times, open and decided transactions, delayed messages, consumer"
-            + " offsets, topics, groups. Reads both back at the end; until they are equal, no"
-            + " server opens the target. The source is not changed.")
+        "Copies the data of a stopped server into an empty store of any engine: messages" + " with their offsets and times, open and decided transactions, delayed messages," + " consumer offsets, topics and groups. Compares both stores at the end; no server" + " opens the target until they are equal. The source is not changed.")
 final class StorageCopyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
@@ -41,25 +40,24 @@ final class StorageCopyCommand implements Callable<Integer> {
       names = "--from-set",
       paramLabel = "KEY=VALUE",
       description =
-          "A setting of the stopped server, for example storage.jdbc.url=...; repeatable. $${NAME}"
-              + " in it stands for an environment variable: write passwords so.")
+          "A setting of the stopped server, for example storage.jdbc.url=...; repeatable." + " $${NAME} refers to an environment variable; use this for passwords.")
   private List<String> fromSettings = List.of();
 
   @Option(
       names = "--from-shard",
       paramLabel = "N",
-      description = "Which shard of a replicated store (raft), if it has several.")
+      description = "The source shard of a replicated store (raft) that has several.")
   private int fromShard = Side.ONLY_SHARD;
 
   @Option(
       names = "--to-shard",
       paramLabel = "N",
-      description = "Which shard of a replicated store it becomes; by default the first one, 0.")
+      description = "The target shard in a replicated store; by default the first one, 0.")
   private int toShard = Side.ONLY_SHARD;
 
   @Option(
       names = "--accept-degraded",
-      description = "Copy although the source says that it needs attention (a disk nearly full).")
+      description = "Copy even if the source is degraded, for example because its disk is nearly full.")
   private boolean acceptDegraded;
 
   private final TimeSource time = TimeSource.system();

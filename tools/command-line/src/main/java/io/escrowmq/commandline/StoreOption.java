@@ -21,8 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * A store as commands name it: {@code TYPE[:DIR]}, and the settings that a server would have
- * besides.
+ * Parses a store given on the command line: {@code TYPE[:DIR]}, plus the other settings that its server would have.
  */
 public final class StoreOption {
 
@@ -31,7 +30,9 @@ public final class StoreOption {
 
   private StoreOption() {}
 
-  /** The store of a server to be, as the commands that fill one are told it. */
+  /**
+   * The options for the target store of the commands that fill one.
+   */
   public static final class Target {
 
     @Spec(Spec.Target.MIXEE)
@@ -42,24 +43,26 @@ public final class StoreOption {
         required = true,
         paramLabel = "TYPE[:DIR]",
         description =
-            "Engine and data directory of the server to be, as in server --storage TYPE --data"
-                + " DIR (DIR: ./data).")
+            "Engine and data directory of the new server, as in server --storage TYPE" + " --data DIR (DIR: ./data).")
     private String to;
 
     @Option(
         names = "--to-set",
         paramLabel = "KEY=VALUE",
         description =
-            "A setting of the server to be, for example storage.jdbc.url=...; repeatable. $${NAME}"
-                + " in it stands for an environment variable: write passwords so.")
+            "A setting of the new server, for example storage.jdbc.url=...; repeatable." + " $${NAME} refers to an environment variable; use this for passwords.")
     private List<String> settings = List.of();
 
-    /** What was typed describes this store. */
+    /**
+     * Returns the store that the options describe.
+     */
     public Side side() {
       return Typed.parse(command, () -> StoreOption.side("--to", to, settings));
     }
 
-    /** As it was typed. */
+    /**
+     * Returns the option's value as typed.
+     */
     @Override
     public String toString() {
       return to;
@@ -67,12 +70,11 @@ public final class StoreOption {
   }
 
   /**
-   * The store that a server with these settings would open.
-   *
-   * @param option name of the command's option; the one for settings ends in {@code -set}
+   * Returns the store that a server with these settings would open.
+   * @param option the name of the command's option; the option for settings has the suffix {@code -set}
    * @param store {@code TYPE} or {@code TYPE:DIR}
-   * @param settings {@code KEY=VALUE} each, with or without the prefix of our keys
-   * @throws IllegalArgumentException if that does not describe a store; says why and what to do
+   * @param settings {@code KEY=VALUE} pairs, with or without the server's key prefix
+   * @throws IllegalArgumentException with the reason and a remedy if the input does not describe a store
    */
   public static Side side(String option, String store, List<String> settings) {
     int colon = store.indexOf(':');
@@ -98,10 +100,8 @@ public final class StoreOption {
   }
 
   /**
-   * Creates the data directory of a store to be, if it is missing, so that other accounts of the
-   * machine cannot read what is copied into it.
-   *
-   * @throws CliException if it cannot be created
+   * Creates the target's data directory if it is missing, with permissions that keep other accounts from reading the copied data.
+   * @throws CliException if the directory cannot be created
    */
   public static void createDirectory(Side target) {
     @Nullable Path directory = target.settings().directory().toAbsolutePath().getParent();
@@ -118,7 +118,9 @@ public final class StoreOption {
     }
   }
 
-  /** What to do with a store that was filled. */
+  /**
+   * Returns the next step for the operator after a store was filled.
+   */
   static String advice(Side target, Target store) {
     return OfflineStore.isSharded(target)
         ? "start this server on " + store + ", and the others without data: they fetch everything"
@@ -148,7 +150,9 @@ public final class StoreOption {
     }
   }
 
-  /** The URL with the schema, but with no other parameter: one may be a password. */
+  /**
+   * Returns the URL without credentials and without parameters other than the schema, because a parameter may be a password.
+   */
   static String withoutSecrets(String url) {
     StringBuilder shown =
         new StringBuilder(url.replaceFirst("[?;].*", "").replaceFirst("//.*@", "//"));

@@ -15,26 +15,28 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "streams",
-    description = "Stream applications: whether they keep up, and what to do when one has stopped.")
+    description = "Inspects, resumes and resets stream applications.")
 final class StreamsCommand extends Noun {
   private static final String PATH = "/api/v1/streams";
 
-  /** Which tasks shall go on, and how. */
+  /**
+   * The options that select the tasks to resume, and how.
+   */
   static final class Wanted {
     @Option(
         names = "--task",
         paramLabel = "TASK",
-        description = "Only this one, like payments@3 or @3; else all that are parked")
+        description = "Only this task, for example payments@3 or @3; by default all parked tasks")
     @Nullable String task;
 
     @Option(
         names = "--skip",
         description =
-            "Give up the event if it fails again, or the messages that are missing. Results lack them for good")
+            "Skip the event if it fails again, or skip the missing messages. The results" + " permanently lack them")
     boolean skip;
   }
 
-  @Command(name = "list", description = "All applications, and how each one is.")
+  @Command(name = "list", description = "Lists all applications with their state.")
   int list(@Mixin Connection connection) {
     JsonNode answer = connection.get(PATH);
     connection.print(
@@ -57,12 +59,12 @@ final class StreamsCommand extends Noun {
 
   @Command(
       name = "show",
-      description = "An application: what has stopped and why, its steps, its state and its tasks.")
+      description = "Shows an application: its parked tasks and their causes, its steps, its state and" + " its tasks.")
   int show(
       @Mixin Connection connection,
       @Option(
               names = "--mermaid",
-              description = "Print only its steps, as a drawing in Mermaid's language")
+              description = "Print only the steps, as a Mermaid diagram")
           boolean mermaid,
       @Parameters(paramLabel = "APP") String name) {
     JsonNode answer = connection.get(path(name));
@@ -106,7 +108,9 @@ final class StreamsCommand extends Noun {
     return completeness(connection, answer);
   }
 
-  /** Clients write these texts: their control characters stay off the terminal. */
+  /**
+   * Replaces control characters, because clients supply these texts.
+   */
   private static void printLines(PrintWriter out, JsonNode text, int skipped) {
     text.asString()
         .lines()
@@ -191,8 +195,8 @@ final class StreamsCommand extends Noun {
   @Command(
       name = "resume",
       description = {
-        "Lets parked tasks try their event again, or skip it.",
-        "On all brokers, unless --broker names one."
+        "Resumes parked tasks, which retry or skip their event.",
+        "Applies to all brokers, unless --broker names one."
       })
   int resume(
       @Mixin Connection connection,
@@ -220,8 +224,8 @@ final class StreamsCommand extends Noun {
   @Command(
       name = "reset",
       description = {
-        "Forgets the state and the positions of an application, on all brokers. Its results stay; its next start reads its inputs from their oldest message, and writes results again.",
-        "Stop its instances first. Says what is lost, and asks."
+        "Deletes the state and the positions of an application on all brokers. Its results" + " are kept; at its next start it reads its inputs from the oldest message and" + " writes results again.",
+        "Stop its instances first. Shows what would be lost and asks for confirmation."
       })
   int reset(
       @Mixin Connection connection,
@@ -258,7 +262,9 @@ final class StreamsCommand extends Noun {
             joined(answer.path("brokers")));
   }
 
-  /** Says which brokers are missing from an answer. */
+  /**
+   * Reports the brokers that did not respond, and returns the exit code.
+   */
   private static int completeness(Connection connection, JsonNode answer) {
     for (JsonNode it : answer.path("silent")) {
       connection
@@ -276,7 +282,9 @@ final class StreamsCommand extends Noun {
     return texts.valueStream().map(JsonNode::asString).collect(Collectors.joining(", "));
   }
 
-  /** In its two greatest units. */
+  /**
+   * Formats an age in its two largest units.
+   */
   private static String age(JsonNode ms) {
     if (!ms.isNumber()) {
       return "-";
@@ -293,7 +301,9 @@ final class StreamsCommand extends Noun {
     return it.toSeconds() > 0 ? it.toSeconds() + "s" : it.toMillis() + "ms";
   }
 
-  /** In the units of the settings, where a KB has 1,024 bytes. */
+  /**
+   * Formats a size in the units of the settings, where a KB has 1,024 bytes.
+   */
   private static String size(JsonNode bytes) {
     long size = bytes.asLong();
     int power = Math.min(4, (63 - Long.numberOfLeadingZeros(Math.max(1, size))) / 10);

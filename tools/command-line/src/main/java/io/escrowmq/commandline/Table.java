@@ -20,7 +20,7 @@ public final class Table {
   public Table row(Object... cells) {
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
-      // Clients choose keys and reasons: their control characters stay off the terminal.
+      // Replace control characters, because clients supply keys and reasons.
       row.add(String.valueOf(cell).replaceAll("\\p{Cntrl}", " "));
     }
     rows.add(row);
@@ -29,9 +29,7 @@ public final class Table {
 
   /**
    * Adds a row for each entry.
-   *
-   * @param members of an entry, a cell for each; where one is missing, nothing stands there, or a
-   *     dash if its name has a question mark. One with a star is a constant, see {@link #word}
+   * @param members the fields of an entry, one per cell. A missing field is shown as empty, or as a dash if its name ends in a question mark. A name that ends in a star marks an enum constant; see {@link #word}
    */
   Table rows(JsonNode entries, String... members) {
     return rows(entries, entry -> Arrays.stream(members).map(it -> cell(entry, it)).toList());
@@ -47,7 +45,9 @@ public final class Table {
     return member.endsWith("*") ? word(value) : value.asString(member.endsWith("?") ? "-" : "");
   }
 
-  /** A constant as people write it. */
+  /**
+   * Formats an enum constant as lower-case words.
+   */
   static String word(JsonNode constant) {
     return constant.asString("-").toLowerCase(Locale.ROOT).replace('_', ' ');
   }

@@ -4,7 +4,9 @@ import io.escrowmq.server.files.DurationText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Durations in options: with a unit, as in the settings. The API gets them in ISO form. */
+/**
+ * Converts a duration option, which has a unit as in the settings, to the ISO form that the API expects.
+ */
 final class TimeOption implements ITypeConverter<String> {
 
   @Override

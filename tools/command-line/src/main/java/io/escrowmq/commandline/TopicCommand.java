@@ -16,7 +16,7 @@ final class TopicCommand extends Noun {
 
   private static final String PATH = "/api/v1/topics";
 
-  @Command(name = "list", description = "All topics.")
+  @Command(name = "list", description = "Lists all topics.")
   int list(@Mixin Connection connection) {
     JsonNode answer = connection.get(PATH);
     return connection.print(
@@ -44,7 +44,7 @@ final class TopicCommand extends Noun {
         answer, "created " + topic + " with " + answer.path("writeQueues").asInt() + " queues");
   }
 
-  @Command(name = "describe", description = "A topic, its queues, and who reads it.")
+  @Command(name = "describe", description = "Shows a topic, its queues and its consumer groups.")
   int describe(@Mixin Connection connection, @Parameters(paramLabel = "TOPIC") String topic) {
     JsonNode answer = connection.get(PATH + "/" + Connection.encode(topic));
     return connection.print(
@@ -85,7 +85,7 @@ final class TopicCommand extends Noun {
   int delete(
       @Mixin Connection connection,
       @Parameters(paramLabel = "TOPIC") String topic,
-      @Option(names = "--yes", description = "Do not ask") boolean yes) {
+      @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes) {
     String path = PATH + "/" + Connection.encode(topic);
     JsonNode loss = connection.send("DELETE", path + "?preview=true", null);
     if (!yes) {

@@ -15,20 +15,22 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "tx",
-    description = "Transactions: what is open, who decided what, decisions by hand.")
+    description = "Inspects transactions and decides them manually.")
 final class TransactionCommand extends Noun {
 
   private static final String PATH = "/api/v1/transactions";
   private static final String TRAIL_COMPLETE = "X-EscrowMQ-Trail-Complete";
   private static final int MAX_PAGE = 1000;
 
-  /** What a decision by hand is made with. */
+  /**
+   * The reason and the operator of a manual action.
+   */
   static final class ByHand {
 
     @Option(
         names = "--reason",
         paramLabel = "TEXT",
-        description = "Why; becomes part of the audit record. Not needed for a preview")
+        description = "The reason, for the audit record. Not needed for a preview")
     @Nullable String reason;
 
     @Mixin Operator operator = new Operator();
@@ -47,7 +49,7 @@ final class TransactionCommand extends Noun {
     @Option(
         names = "--state",
         paramLabel = "STATES",
-        description = "held, parked, committed, rolled-back; several with commas")
+        description = "Comma-separated list of held, parked, committed, rolled-back")
     @Nullable String state;
 
     @Option(names = "--group", paramLabel = "GROUP", description = "Producer group")
@@ -59,14 +61,14 @@ final class TransactionCommand extends Noun {
     @Option(
         names = "--key",
         paramLabel = "KEY",
-        description = "A key or the unique id of a message; by the id, decided ones are listed too")
+        description = "A key or the unique id of a message; an id also finds decided transactions")
     @Nullable String key;
 
     @Option(
         names = "--min-age",
         paramLabel = "TIME",
         converter = TimeOption.class,
-        description = "At least so old, like 5m")
+        description = "Minimum age, for example 5m")
     @Nullable String minAge;
 
     Map<String, Object> query() {
@@ -75,7 +77,7 @@ final class TransactionCommand extends Noun {
     }
   }
 
-  @Command(name = "list", description = "Transactions: the undecided ones, or as the options say.")
+  @Command(name = "list", description = "Lists transactions; by default the undecided ones.")
   int list(
       @Mixin Connection connection,
       @Mixin Wanted wanted,
@@ -83,7 +85,7 @@ final class TransactionCommand extends Noun {
               names = "--limit",
               paramLabel = "N",
               defaultValue = "100",
-              description = "Most transactions wanted (${DEFAULT-VALUE})")
+              description = "Maximum number of transactions (${DEFAULT-VALUE})")
           int limit) {
     JsonNode answer = Pages.all(connection, PATH, wanted.query(), "transactions", limit, MAX_PAGE);
     return connection.print(
@@ -108,7 +110,7 @@ final class TransactionCommand extends Noun {
         transaction.has("keys") ? MessageCommand.words(transaction.path("keys")) : "-");
   }
 
-  @Command(name = "show", description = "A transaction and what happened to it.")
+  @Command(name = "show", description = "Shows a transaction and its history.")
   int show(@Mixin Connection connection, @Parameters(paramLabel = "HANDLE") String handle) {
     JsonNode answer = connection.get(path(handle, ""));
     return connection.print(
@@ -148,7 +150,9 @@ final class TransactionCommand extends Noun {
     facts.properties().forEach(fact -> table.row(begin + fact.getKey(), plain(fact.getValue())));
   }
 
-  /** A message of an undecided transaction, with what it is about. */
+  /**
+   * Prints a message of an undecided transaction with its contents.
+   */
   private static void print(JsonNode message, PrintWriter out) {
     Table table =
         new Table(
@@ -172,12 +176,12 @@ final class TransactionCommand extends Noun {
     return decide(connection, hand, which, "commit");
   }
 
-  @Command(name = "rollback", description = "Drops the messages of undecided transactions.")
+  @Command(name = "rollback", description = "Discards the messages of undecided transactions.")
   int rollback(@Mixin Connection connection, @Mixin ByHand hand, @Mixin ManyTransactions which) {
     return decide(connection, hand, which, "rollback");
   }
 
-  @Command(name = "rearm", description = "Lets producers be asked again about parked transactions.")
+  @Command(name = "rearm", description = "Resumes the check-backs of parked transactions.")
   int rearm(@Mixin Connection connection, @Mixin ByHand hand, @Mixin ManyTransactions which) {
     String handle = which.single();
     if (handle == null) {
@@ -187,7 +191,7 @@ final class TransactionCommand extends Noun {
     return connection.print(answer, "producers are asked about " + handle + " again");
   }
 
-  @Command(name = "withdraw", description = "Takes back what was proposed about a transaction.")
+  @Command(name = "withdraw", description = "Withdraws the proposed decision about a transaction.")
   int withdraw(
       @Mixin Connection connection,
       @Mixin ByHand hand,
@@ -196,7 +200,7 @@ final class TransactionCommand extends Noun {
     return connection.print(answer, "nothing is proposed about " + handle + " any more");
   }
 
-  @Command(name = "proposals", description = "Decisions that wait for a second operator.")
+  @Command(name = "proposals", description = "Lists the decisions that are waiting for a second operator.")
   int proposals(@Mixin Connection connection) {
     JsonNode answer = connection.get(PATH + "/proposals");
     return connection.print(
@@ -207,17 +211,17 @@ final class TransactionCommand extends Noun {
 
   @Command(
       name = "conflicts",
-      description = "Requests for the other decision than the recorded one, newest first.")
+      description = "Lists requests that contradicted the recorded decision, newest first.")
   int conflicts(
       @Mixin Connection connection,
-      @Option(names = "--from", paramLabel = "TIME", description = "Like 2026-11-23T00:00:00Z")
+      @Option(names = "--from", paramLabel = "TIME", description = "Start time, for example 2026-11-23T00:00:00Z")
           @Nullable String from,
       @Option(names = "--to", paramLabel = "TIME", description = "Exclusive") @Nullable String to,
       @Option(
               names = "--limit",
               paramLabel = "N",
               defaultValue = "100",
-              description = "Most conflicts wanted (${DEFAULT-VALUE})")
+              description = "Maximum number of conflicts (${DEFAULT-VALUE})")
           int limit) {
     Map<String, Object> query = Fields.of("from", from, "to", to);
     JsonNode answer = Pages.all(connection, PATH + "/conflicts", query, "events", limit, MAX_PAGE);
@@ -229,12 +233,14 @@ final class TransactionCommand extends Noun {
         });
   }
 
-  /** How an export begins, and where it goes. */
+  /**
+   * The byte-order mark and the destination of an export.
+   */
   static final class Written {
 
     @Option(
         names = "--bom",
-        description = "Begin CSV with a byte-order mark, by which Excel knows its letters")
+        description = "Start CSV with a byte-order mark, so that Excel detects the encoding")
     boolean bom;
 
     @Mixin Output output = new Output();
@@ -243,20 +249,19 @@ final class TransactionCommand extends Noun {
   @Command(
       name = "export",
       description =
-          "Every decision of a day or a stretch of time, as CSV or JSON; exit code 7 if the server"
-              + " no longer has all of them: what it has is written.")
+          "Exports every decision of a day or a time range, as CSV or JSON; exit code 7 if" + " the server no longer has all of them, after writing those that remain.")
   int export(
       @Mixin Connection connection,
-      @Option(names = "--day", paramLabel = "DATE", description = "Like 2026-11-23")
+      @Option(names = "--day", paramLabel = "DATE", description = "The day, for example 2026-11-23")
           @Nullable String day,
       @Option(
               names = "--zone",
               paramLabel = "ZONE",
-              description = "Time zone of the day, like Europe/Berlin (default: UTC)")
+              description = "Time zone of the day, for example Europe/Berlin (default: UTC)")
           @Nullable String zone,
-      @Option(names = "--from", paramLabel = "TIME", description = "Like 2026-11-23T00:00:00Z")
+      @Option(names = "--from", paramLabel = "TIME", description = "Start time, for example 2026-11-23T00:00:00Z")
           @Nullable String from,
-      @Option(names = "--to", paramLabel = "TIME", description = "Exclusive (default: now)")
+      @Option(names = "--to", paramLabel = "TIME", description = "End time, exclusive (default: now)")
           @Nullable String to,
       @Mixin Written written)
       throws IOException {

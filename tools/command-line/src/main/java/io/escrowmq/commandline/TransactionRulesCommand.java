@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "tx-rules",
-    description = "When and how often producers are asked about undecided transactions.")
+    description = "Manages when and how often undecided transactions are checked back.")
 final class TransactionRulesCommand extends Noun {
 
   private static final String PATH = "/api/v1/transactions/rules";
@@ -36,53 +36,55 @@ final class TransactionRulesCommand extends Noun {
     }
   }
 
-  /** What is wanted; what is left out is as in the wider circle. */
+  /**
+   * The rule values. An omitted value is inherited from the wider scope.
+   */
   static final class Wanted {
 
     @Option(
         names = "--first",
         converter = TimeOption.class,
         paramLabel = "TIME",
-        description = "To the first question, like 10s")
+        description = "Time until the first check-back, for example 10s")
     @Nullable String first;
 
     @Option(
         names = "--interval",
         converter = TimeOption.class,
         paramLabel = "TIME",
-        description = "To the second one")
+        description = "Time from the first check-back to the second")
     @Nullable String interval;
 
     @Option(
         names = "--backoff",
         paramLabel = "PERCENT",
-        description = "Each further interval in percent of the one before, 100 to 1000")
+        description = "Each further interval as a percentage of the previous one, 100 to 1000")
     @Nullable Integer backoff;
 
     @Option(
         names = "--max-interval",
         converter = TimeOption.class,
         paramLabel = "TIME",
-        description = "No interval is longer")
+        description = "Maximum interval")
     @Nullable String maxInterval;
 
     @Option(
         names = "--jitter",
         paramLabel = "PERCENT",
-        description = "Each interval is longer or shorter by up to so much, 0 to 50")
+        description = "Maximum random deviation of each interval, 0 to 50")
     @Nullable Integer jitter;
 
     @Option(
         names = "--limit",
         paramLabel = "N",
-        description = "Questions that reach a producer before it is given up; 0: no limit")
+        description = "Check-backs that reach a producer before the server gives up; 0: no limit")
     @Nullable Integer limit;
 
     @Option(
         names = "--max-age",
         converter = TimeOption.class,
         paramLabel = "TIME",
-        description = "Age at which it is given up")
+        description = "Age at which the server gives up")
     @Nullable String maxAge;
 
     @Option(
@@ -106,7 +108,7 @@ final class TransactionRulesCommand extends Noun {
 
   @Command(
       name = "list",
-      description = "The cluster's rules, and the groups and topics that want something else.")
+      description = "Lists the cluster's rules and the overrides of groups and topics.")
   int list(@Mixin Connection connection) {
     JsonNode answer = connection.get(PATH);
     return connection.print(
@@ -122,7 +124,7 @@ final class TransactionRulesCommand extends Noun {
                         text(it.path("rules")))));
   }
 
-  @Command(name = "show", description = "What counts for a group's messages on a topic.")
+  @Command(name = "show", description = "Shows the effective rules for a group's messages on a topic.")
   int show(
       @Mixin Connection connection,
       @Option(names = "--group", paramLabel = "GROUP") @Nullable String group,
@@ -133,7 +135,7 @@ final class TransactionRulesCommand extends Noun {
 
   @Command(
       name = "set",
-      description = "Sets the rules of a group or topic, in place of those it had.")
+      description = "Sets the rules of a group or topic, replacing its previous rules.")
   int set(
       @Mixin Connection connection,
       @ArgGroup(multiplicity = "1") About about,

@@ -4,16 +4,16 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** What people typed, as long as it is only text. */
+/**
+ * Reports invalid option values as usage errors.
+ */
 public final class Typed {
 
   private Typed() {}
 
   /**
-   * What the texts of options mean.
-   *
-   * @param meaning fails with an {@link IllegalArgumentException} if they mean nothing; the command
-   *     then says why, and how it is used
+   * Parses option values.
+   * @param meaning throws {@link IllegalArgumentException} for invalid values; the command then prints the reason and its usage
    */
   public static <T> T parse(CommandSpec command, Supplier<T> meaning) {
     try {

@@ -11,12 +11,14 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-@Command(name = "user", description = "Users, on a server that asks who its users are.")
+@Command(name = "user", description = "Manages users, on a server with authentication.")
 final class UserCommand extends Noun {
 
   private static final String PATH = "/api/v1/users";
 
-  /** What a user can do as an operator. */
+  /**
+   * A user's operator role.
+   */
   enum Role {
     LOOK,
     OPERATE,
@@ -25,13 +27,17 @@ final class UserCommand extends Noun {
     NONE
   }
 
-  /** Whether a user may do everything. */
+  /**
+   * Whether a user has all permissions.
+   */
   enum Type {
     NORMAL,
     SUPER
   }
 
-  /** How a user is to be; what is left out stays. */
+  /**
+   * The user's new attributes. Omitted attributes are unchanged.
+   */
   static final class Wanted {
 
     @Mixin NewSecret secret = new NewSecret();
@@ -39,7 +45,7 @@ final class UserCommand extends Noun {
     @Option(
         names = "--type",
         paramLabel = "TYPE",
-        description = "normal (a new user's) or super, who may do everything")
+        description = "normal (the default for a new user) or super, which has all permissions")
     @Nullable Type type;
 
     @Option(
@@ -47,8 +53,7 @@ final class UserCommand extends Noun {
         split = ",",
         paramLabel = "ROLE",
         description =
-            "What the user may do as an operator, in place of what it has: look, operate (change"
-                + " topics, groups and dead letters), settle (decide transactions), admin, none")
+            "The user's operator roles, replacing the current ones: look, operate (change" + " topics, groups and dead letters), settle (decide transactions), admin, none")
     @Nullable List<Role> roles;
 
     @Option(
@@ -67,7 +72,7 @@ final class UserCommand extends Noun {
     }
   }
 
-  @Command(name = "list", description = "All users.")
+  @Command(name = "list", description = "Lists all users.")
   int list(
       @Mixin Connection connection,
       @Option(names = "--search", paramLabel = "TEXT", description = "Part of the name")
@@ -86,7 +91,7 @@ final class UserCommand extends Noun {
                         roles(user))));
   }
 
-  @Command(name = "show", description = "A user and what it may do.")
+  @Command(name = "show", description = "Shows a user and the user's permissions.")
   int show(@Mixin Connection connection, @Parameters(paramLabel = "USER") String name) {
     ObjectNode user = (ObjectNode) connection.get(path(name));
     JsonNode rights = connection.get(path(name) + "/rights");
@@ -102,8 +107,7 @@ final class UserCommand extends Noun {
   @Command(
       name = "set",
       description =
-          "Creates or changes a user. A new one needs a secret, which is asked for unless"
-              + " --secret-file names it.")
+          "Creates or changes a user. A new user needs a secret, which is prompted for" + " unless --secret-file is given.")
   int set(
       @Mixin Connection connection,
       @Parameters(paramLabel = "USER") String name,
@@ -130,11 +134,11 @@ final class UserCommand extends Noun {
 
   @Command(
       name = "remove",
-      description = "Removes a user with its rights. What it runs is refused from then on.")
+      description = "Removes a user and the user's permissions. The user's running clients are rejected" + " from then on.")
   int remove(
       @Mixin Connection connection,
       @Parameters(paramLabel = "USER") String name,
-      @Option(names = "--yes", description = "Do not ask") boolean yes,
+      @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes,
       @Mixin Reason reason) {
     if (!yes) {
       Confirmation.require("remove user " + name + " and its rights?", name + " was not removed");

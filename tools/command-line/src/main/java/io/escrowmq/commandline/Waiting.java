@@ -6,7 +6,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
-/** Patience with what a server has begun. */
+/**
+ * Polls a long-running operation of a server.
+ */
 final class Waiting {
 
   private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -15,10 +17,9 @@ final class Waiting {
   private Waiting() {}
 
   /**
-   * Asks until the answer is as wanted.
-   *
-   * @param begun the answer to the request that began it
-   * @return the last answer, which may be another one after five minutes
+   * Polls until the response satisfies the condition.
+   * @param begun the response to the request that started the operation
+   * @return the last response, which may not satisfy the condition after five minutes
    */
   static JsonNode until(
       Predicate<JsonNode> wanted, JsonNode begun, Connection connection, String path) {

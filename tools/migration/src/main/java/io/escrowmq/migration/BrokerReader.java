@@ -25,14 +25,19 @@ import org.apache.rocketmq.remoting.protocol.subscription.GroupRetryPolicy;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one broker's topics, groups, offsets and what waits there, in our own words. */
+/**
+ * Reads one broker's topics, groups, offsets and pending message counts, and converts them to EscrowMQ's types.
+ */
 record BrokerReader(SourceCluster cluster) {
 
-  /** Its offset in the half topic tells how far the broker has swept up decided transactions. */
+  /**
+   * This group's offset in the half topic shows how far the broker has cleaned up decided transactions.
+   */
   private static final String SWEEPER = "CID_RMQ_SYS_TRANS";
 
   SourceSnapshot.OfBroker read(SourceBroker broker) {
-    // Offsets before topics and messages: whatever they point at is there when those are read.
+    // Read offsets before topics and messages, so that everything the offsets refer to exists when
+    // it is read.
     Map<Position, Long> offsets = offsets(broker);
     Map<String, TopicConfig> topics = topics(broker);
     return new SourceSnapshot.OfBroker(
@@ -86,7 +91,7 @@ record BrokerReader(SourceCluster cluster) {
         group.getRetryQueueNums(),
         group.getRetryMaxTimes(),
         unsigned(group.getAttributes()),
-        // As a tool would have set them here, see GroupConfig#others.
+        // The values that an admin tool would have set here; see GroupConfig#others.
         Map.of(
             "consumeFromMinEnable", Boolean.toString(group.isConsumeFromMinEnable()),
             "brokerId", Long.toString(group.getBrokerId()),
@@ -193,12 +198,14 @@ record BrokerReader(SourceCluster cluster) {
     return waiting;
   }
 
-  /** Brokers of before 5.0 do not know every question; then there is nothing of the kind. */
+  /**
+   * Parses a response. Brokers before 5.0 reject some requests, which counts as an empty result.
+   */
   private static JSONObject object(RemotingCommand answer) {
     if (answer.getCode() != ResponseCode.SUCCESS || answer.getBody() == null) {
       return new JSONObject();
     }
-    // Brokers write the numbers of queues and levels without quotes.
+    // Brokers write queue and level numbers as unquoted keys.
     JSONObject body =
         JSON.parseObject(
             new String(answer.getBody(), StandardCharsets.UTF_8),

@@ -7,16 +7,16 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A digest over the messages of a queue that can be carried on: SHA-256 over the digest so far and
- * the next record, its position aside, because that is the only thing the target gives. Not
- * thread-safe.
+ * A resumable digest over the messages of a queue: SHA-256 over the previous digest and the next record. The record's position is excluded, because it is the only field that the target assigns. Not thread-safe.
  */
 final class Chain {
 
   /** Length of a digest. */
   static final int BYTES = 32;
 
-  /** Before the first message. */
+  /**
+   * The digest before the first message.
+   */
   static final Bytes START = Bytes.wrap(new byte[BYTES]);
 
   private final MessageDigest sha256;
@@ -33,14 +33,18 @@ final class Chain {
     }
   }
 
-  /** The digest after one more message: the whole record, its position field 0. */
+  /**
+   * Returns the digest after one more record, whose position field must be 0.
+   */
   Bytes next(Bytes before, ByteBuffer record) {
     sha256.update(before.toArray());
     sha256.update(record.duplicate());
     return Bytes.wrap(sha256.digest());
   }
 
-  /** The digest after a message that is stored. */
+  /**
+   * Returns the digest after a stored message.
+   */
   Bytes next(Bytes before, Message stored) {
     return next(before, stored.stamped(stored.queueOffset(), 0, stored.storeTimeMs()).bytes());
   }

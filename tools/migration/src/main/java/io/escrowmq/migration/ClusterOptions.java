@@ -5,7 +5,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How the command reaches the cluster. */
+/**
+ * The options for connecting to the source cluster.
+ */
 final class ClusterOptions {
 
   @Option(
@@ -18,7 +20,7 @@ final class ClusterOptions {
   @Option(
       names = "--access-key",
       paramLabel = "NAME",
-      description = "User of the cluster, if it asks for one: an administrator.")
+      description = "An administrator of the cluster, if it requires authentication.")
   private @Nullable String accessKey;
 
   @Option(
@@ -35,13 +37,12 @@ final class ClusterOptions {
       names = "--timeout-ms",
       paramLabel = "MS",
       defaultValue = "10000",
-      description = "Longest wait for one answer of the cluster (${DEFAULT-VALUE}).")
+      description = "Timeout for each request to the cluster (${DEFAULT-VALUE}).")
   private long timeoutMs = 10_000;
 
   /**
-   * What was given.
-   *
-   * @throws IllegalArgumentException if a user was named without a secret
+   * Returns the settings.
+   * @throws IllegalArgumentException if a user is given without a secret
    */
   SourceSettings settings(Map<String, String> environment) {
     return new SourceSettings(from, credentials(environment), tls, timeoutMs);

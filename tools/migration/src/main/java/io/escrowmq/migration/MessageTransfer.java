@@ -24,9 +24,7 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies messages in the order of their store time, across all queues, because a store's retention
- * relies on that. Every batch carries how far its queues are, and the next one is sent only when it
- * is written: whatever stops a run, the next one goes on where it was. One run; not thread-safe.
+ * Copies messages in store time order across all queues, because a store's retention relies on that order. Every batch includes the progress of its queues, and the next batch is sent only after the previous one is written, so an interrupted run can always be resumed. Single-use and not thread-safe.
  */
 final class MessageTransfer {
 
@@ -60,7 +58,9 @@ final class MessageTransfer {
     this.state = target.state().orElseThrow();
   }
 
-  /** Copies what the queues lack; returns how many messages that were. */
+  /**
+   * Copies the missing messages of the queues and returns their number.
+   */
   long run(List<MigrationPlan.Queue> queues) {
     begin(queues);
     List<MigrationPlan.Queue> lacking = queues.stream().filter(it -> it.messages() > 0).toList();
@@ -81,7 +81,9 @@ final class MessageTransfer {
     return copied;
   }
 
-  /** Gives new queues their first offset. */
+  /**
+   * Sets the first offset of new queues.
+   */
   private void begin(List<MigrationPlan.Queue> queues) {
     List<Mutation> first = new ArrayList<>();
     for (MigrationPlan.Queue queue : queues) {

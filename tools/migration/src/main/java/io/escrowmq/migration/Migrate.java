@@ -3,7 +3,9 @@ package io.escrowmq.migration;
 import io.escrowmq.commandline.Cli;
 import java.io.PrintWriter;
 
-/** The program behind {@code ./mq migrate}. */
+/**
+ * The main class of {@code ./mq migrate}.
+ */
 public final class Migrate {
 
   private Migrate() {}

@@ -22,15 +22,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code mq migrate}: a running RocketMQ cluster, into the store of a server to be. */
+/**
+ * {@code mq migrate}: copies a running RocketMQ cluster into the store of a new server.
+ */
 @Command(
     name = "migrate",
     description = {
-      "Copies topics, groups, consumer offsets and unconsumed messages from a running RocketMQ"
-          + " cluster into the store of a server that does not run yet. Offsets, times and ids stay"
-          + " as they are. Changes nothing in the cluster.",
-      "Stopped in the middle, run it again: it goes on. Run again later, it takes what is new,"
-          + " until a server has used the store. See docs/operating/migration.md."
+      "Copies topics, groups, consumer offsets and unconsumed messages from a running" + " RocketMQ cluster into the store of a server that is not running yet. Offsets, times" + " and ids are preserved. Changes nothing in the cluster.",
+      "Run the command again to resume an interrupted migration or to copy new data, until" + " a server has used the store. See docs/operating/migration.md."
     },
     mixinStandardHelpOptions = true)
 final class MigrateCommand implements Callable<Integer> {
@@ -46,8 +45,7 @@ final class MigrateCommand implements Callable<Integer> {
       paramLabel = "WHICH",
       defaultValue = "UNCONSUMED",
       description =
-          "unconsumed (default): each queue from the lowest offset that a group has committed, dead"
-              + " letters all; all: whatever the cluster still has; none: only what comes later.")
+          "unconsumed (default): each queue from the lowest committed offset of any group," + " and all dead letters; all: everything that the cluster still has; none: only" + " messages that arrive later.")
   private Scope messages = Scope.UNCONSUMED;
 
   @Option(
@@ -55,15 +53,14 @@ final class MigrateCommand implements Callable<Integer> {
       paramLabel = "PATTERN",
       split = ",",
       description =
-          "Only these topics; * and ? stand for other characters, ! before it leaves out."
-              + " Repeatable. Retries and dead letters go with their group.")
+          "Only these topics; * and ? are wildcards, and a leading ! excludes. Repeatable." + " Retry and dead-letter topics follow their group.")
   private List<String> topics = List.of();
 
   @Option(
       names = "--groups",
       paramLabel = "PATTERN",
       split = ",",
-      description = "Only these groups, in the same way.")
+      description = "Only these groups, with the same patterns.")
   private List<String> groups = List.of();
 
   @Option(names = "--dry-run", description = "Prints what would be done, and does nothing.")

@@ -32,26 +32,26 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Copies a running cluster into the store of a server to be. May be run again and again: it goes on
- * where the last run stopped, and takes what is new. One use; blocks.
+ * Copies a running cluster into the store of a new server. A migration may be repeated: each run resumes where the previous one stopped and copies new data. An instance is single-use and blocks.
  */
 record Migration(SourceCluster source, Side to, Planner.Choice choice, StorageContext context) {
 
   private static final int QUESTIONS_AT_ONCE = 32;
   private static final int ROWS_PER_BATCH = 1000;
 
-  /** Groups came from elsewhere; when they were created there nobody knows. */
+  /**
+   * The creation time of migrated groups is unknown.
+   */
   private static final long CREATED_UNKNOWN_MS = 0;
 
   /**
-   * What a run did.
-   *
-   * @param copied messages of this run
-   * @param restamped messages of all runs whose store time was raised
-   * @param queues as they are now, of all runs
-   * @param differences what the target does not have as it was read; empty if all is well
-   * @param newMessages what the source got in these queues since this run began
-   * @param movedOffsets offsets that groups have committed since
+   * The result of a run.
+   * @param copied the messages copied in this run
+   * @param restamped the messages, over all runs, whose store time was raised
+   * @param queues the current progress of each queue, over all runs
+   * @param differences the differences between the target and the data read; empty on success
+   * @param newMessages the messages that the source received in these queues since this run began
+   * @param movedOffsets the offsets that groups have committed since this run began
    */
   record Result(
       MigrationPlan plan,
@@ -62,7 +62,9 @@ record Migration(SourceCluster source, Side to, Planner.Choice choice, StorageCo
       long newMessages,
       long movedOffsets) {}
 
-  /** Says what a run would do. Writes nothing; creates no store. */
+  /**
+   * Returns the plan of a run without writing anything or creating a store.
+   */
   MigrationPlan plan() {
     SourceSnapshot snapshot = source.snapshot();
     if (!OfflineStore.exists(to)) {
@@ -74,7 +76,9 @@ record Migration(SourceCluster source, Side to, Planner.Choice choice, StorageCo
     }
   }
 
-  /** Copies, and compares; tells the plan before. */
+  /**
+   * Reports the plan, then copies and compares.
+   */
   Result run(StorageCopy.Progress listener, Consumer<MigrationPlan> planned) {
     listener.begins("reading the cluster at " + source.name());
     SourceSnapshot snapshot = source.snapshot();
@@ -95,7 +99,7 @@ record Migration(SourceCluster source, Side to, Planner.Choice choice, StorageCo
       write(target, rows, listener);
       target.checkpoint();
     }
-    // Opened again, so that what is compared is what a server would find.
+    // Reopen the target, so that the comparison sees the data that a server would see.
     try (TargetStore target = TargetStore.open(to, context)) {
       listener.begins("comparing " + to.name() + " with what was read");
       Map<QueueId, QueueProgress> queues = target.progress();
@@ -171,7 +175,9 @@ record Migration(SourceCluster source, Side to, Planner.Choice choice, StorageCo
     }
   }
 
-  /** What a server will find besides messages. */
+  /**
+   * Returns the rows for topics, groups and offsets.
+   */
   private static List<Mutation.Put> rows(MigrationPlan plan) {
     List<Mutation.Put> rows = new ArrayList<>();
     Set<String> topics = new HashSet<>();

@@ -3,7 +3,9 @@ package io.escrowmq.migration;
 import io.escrowmq.spi.storage.OwnCommand;
 import org.jspecify.annotations.Nullable;
 
-/** A migration that cannot go on: why, and what to do next. */
+/**
+ * Thrown when a migration cannot continue. Carries the reason and a remedy.
+ */
 final class MigrationException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,15 +14,21 @@ final class MigrationException extends RuntimeException {
   private final String remedy;
 
   enum Reason {
-    /** Nobody answers at an address. */
+    /**
+     * An address does not respond.
+     */
     UNREACHABLE,
-    /** The cluster refuses these credentials, or has none to accept. */
+    /**
+     * The cluster rejects the credentials, or none were given.
+     */
     NO_PERMISSION,
     /**
-     * The target holds something that this run may not touch, or the source what it cannot copy.
+     * The target contains data that this run must not touch, or the source contains data that cannot be copied.
      */
     NOT_POSSIBLE,
-    /** It broke off, or what was copied is not what was read. */
+    /**
+     * The run was aborted, or the copy differs from the data read.
+     */
     FAILED
   }
 
@@ -38,7 +46,9 @@ final class MigrationException extends RuntimeException {
     return reason;
   }
 
-  /** What to do next, a sentence or two. */
+  /**
+   * Returns the action to take, in one or two sentences.
+   */
   String remedy() {
     return remedy;
   }

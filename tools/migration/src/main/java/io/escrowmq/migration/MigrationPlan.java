@@ -6,13 +6,12 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 
 /**
- * What a run will do.
- *
- * @param topics by name
- * @param groups by name
- * @param offsets consumer offsets in the target's queues
- * @param notes what an operator should know, a sentence each
- * @param obstacles why nothing can be copied, a sentence each with what to do
+ * The plan of a run.
+ * @param topics sorted by name
+ * @param groups sorted by name
+ * @param offsets the consumer offsets in the target's queues
+ * @param notes information for the operator, one sentence each
+ * @param obstacles the problems that prevent the copy, one sentence each with a remedy
  */
 record MigrationPlan(
     List<Topic> topics,
@@ -29,7 +28,9 @@ record MigrationPlan(
     obstacles = List.copyOf(obstacles);
   }
 
-  /** A topic as it will be, and its queues in the order of their numbers. */
+  /**
+   * A topic's configuration in the target, and its queues in numeric order.
+   */
   record Topic(TopicConfig config, List<Queue> queues) {
 
     long messages() {
@@ -38,11 +39,10 @@ record MigrationPlan(
   }
 
   /**
-   * A queue.
-   *
-   * @param broker where the source's queue is
-   * @param from first offset to copy
-   * @param end the offset after the last one to copy; the target's queue ends there
+   * The range to copy of one queue.
+   * @param broker the broker of the source queue
+   * @param from the first offset to copy
+   * @param end the offset after the last one to copy, at which the target's queue will end
    */
   record Queue(QueueId target, SourceQueue source, SourceBroker broker, long from, long end) {
 
@@ -51,14 +51,18 @@ record MigrationPlan(
     }
   }
 
-  /** The next offset that a group wants. */
+  /**
+   * A group's next offset to consume.
+   */
   record Offset(String group, QueueId queue, long offset) {}
 
   List<Queue> queues() {
     return topics.stream().flatMap(topic -> topic.queues().stream()).toList();
   }
 
-  /** Messages to copy. */
+  /**
+   * Returns the number of messages to copy.
+   */
   long messages() {
     return topics.stream().mapToLong(Topic::messages).sum();
   }

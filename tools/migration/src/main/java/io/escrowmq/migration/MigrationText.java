@@ -9,7 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Plans and results for people. */
+/**
+ * Prints plans and results.
+ */
 record MigrationText(PrintWriter out) {
 
   void plan(MigrationPlan plan) {
@@ -30,7 +32,9 @@ record MigrationText(PrintWriter out) {
     out.flush();
   }
 
-  /** As "0-3 broker-a 0-3, 4-7 broker-b 0-3": number here, broker, number there. */
+  /**
+   * Formats a topic's queue mapping like "0-3 broker-a 0-3, 4-7 broker-b 0-3": target queues, broker, source queues.
+   */
   static String origins(MigrationPlan.Topic topic) {
     List<String> parts = new ArrayList<>();
     List<MigrationPlan.Queue> queues = topic.queues();
@@ -58,7 +62,9 @@ record MigrationText(PrintWriter out) {
     return first == last ? Integer.toString(first) : first + "-" + last;
   }
 
-  /** What is there now, of all runs. */
+  /**
+   * Prints the target's contents, over all runs.
+   */
   void result(Migration.Result result) {
     Map<String, Sums> topics = new TreeMap<>();
     for (Map.Entry<QueueId, QueueProgress> queue : result.queues().entrySet()) {

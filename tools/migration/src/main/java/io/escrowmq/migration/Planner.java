@@ -18,8 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Decides what a run does, from what the source says and what earlier runs did. Asks nobody itself.
- * One use; not thread-safe.
+ * Computes the plan of a run from the source's snapshot and the progress of earlier runs. Sends no requests itself. Single-use and not thread-safe.
  */
 final class Planner {
 
@@ -31,19 +30,27 @@ final class Planner {
   private final Map<SourceQueue, QueueProgress> known = new HashMap<>();
   private final Map<SourceQueue, QueueId> targets = new HashMap<>();
 
-  /** By topic and group. */
+  /**
+   * The committed offsets by topic and group.
+   */
   private final Map<String, Map<String, Map<SourceQueue, Long>>> committed = new HashMap<>();
 
   private final List<String> notes = new ArrayList<>();
   private final List<String> obstacles = new ArrayList<>();
 
-  /** What the operator wants. */
+  /**
+   * The operator's selection of topics, groups and messages.
+   */
   record Choice(Selection topics, Selection groups, Scope scope) {}
 
-  /** A topic with its queues at the source, before anybody asked what is in them. */
+  /**
+   * A topic and its source queues, before their bounds are known.
+   */
   record Candidate(TopicConfig config, Kind kind, List<Candidate.Place> places) {
 
-    /** A queue here and there. */
+    /**
+     * A source queue and its target queue.
+     */
     record Place(QueueId target, SourceQueue source, SourceBroker broker) {}
   }
 
@@ -55,7 +62,9 @@ final class Planner {
     source.brokers().forEach(this::index);
   }
 
-  /** The topics to copy; their bounds have to be asked for. */
+  /**
+   * Returns the topics to copy. The caller must query their bounds.
+   */
   List<Candidate> candidates() {
     TreeSet<String> all = new TreeSet<>();
     source.brokers().forEach(broker -> all.addAll(broker.topics().keySet()));
@@ -84,7 +93,9 @@ final class Planner {
     return candidates;
   }
 
-  /** Queues of the first broker come first, then those of the next: the order clients know. */
+  /**
+   * Numbers the queues of the first broker first, then those of the next, which is the order that clients use.
+   */
   private Candidate candidate(String topic, Kind kind) {
     List<OfBroker> having =
         source.brokers().stream().filter(it -> it.topics().containsKey(topic)).toList();
@@ -143,7 +154,7 @@ final class Planner {
       }
     }
     if (queues(first) < queues && having.size() == 1) {
-      // An earlier run saw more queues; what is in them stays readable.
+      // An earlier run saw more queues; their messages stay readable.
       read = queues;
     }
     return new TopicConfig(
@@ -168,7 +179,9 @@ final class Planner {
     return Math.max(config.readQueues(), config.writeQueues());
   }
 
-  /** The bounds are asked for after the snapshot was taken. */
+  /**
+   * Computes the plan. The bounds must have been queried after the snapshot was taken.
+   */
   MigrationPlan plan(List<Candidate> candidates, Function<SourceQueue, QueueBounds> bounds) {
     List<MigrationPlan.Topic> topics = new ArrayList<>();
     for (Candidate candidate : candidates) {
@@ -218,7 +231,9 @@ final class Planner {
     };
   }
 
-  /** Empty if nobody has consumed from the topic, or somebody never from this queue. */
+  /**
+   * Returns empty if no group has consumed from the topic, or if one of its groups has never consumed from this queue.
+   */
   private OptionalLong lowestCommitted(SourceQueue queue) {
     Map<String, Map<SourceQueue, Long>> groups = committed.getOrDefault(queue.topic(), Map.of());
     long lowest =

@@ -8,19 +8,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How far a queue is copied: a row of the target, written in the same batch as the messages.
- *
- * <p>The key is {@code topic@number} of the target's queue. The value is, big-endian: int8 version
- * (1), int32 number at the source, int64 first offset, int64 next offset, int64 bytes copied, 32
- * bytes chain over everything copied, int64 next offset when it was compared last, 32 bytes chain
- * up to there, and the source's broker name in UTF-8.
- *
- * @param first where the copy began
+ * The copy progress of a queue. Stored as a row of the target, in the same batch as the messages. <p>The key is {@code topic@number} of the target's queue. The value is, big-endian: int8 version (1), int32 number at the source, int64 first offset, int64 next offset, int64 bytes copied, 32 bytes digest of all copied messages, int64 next offset at the last comparison, 32 bytes digest up to that offset, and the source's broker name in UTF-8.
+ * @param first the offset at which the copy began
  * @param next the next offset to copy
- * @param bytes size of what was copied
- * @param chain over what was copied, see {@link Chain}
- * @param comparedNext up to here the target was read back and found equal
- * @param comparedChain the chain up to there
+ * @param bytes the size of the copied messages
+ * @param chain the digest of the copied messages; see {@link Chain}
+ * @param comparedNext the offset up to which the target has been verified
+ * @param comparedChain the digest up to that offset
  */
 record QueueProgress(
     QueueId target,
@@ -38,18 +32,24 @@ record QueueProgress(
   private static final int FIXED_BYTES =
       Byte.BYTES + Integer.BYTES + 4 * Long.BYTES + 2 * Chain.BYTES;
 
-  /** A queue of which nothing is copied. */
+  /**
+   * Returns the progress of a queue with nothing copied.
+   */
   static QueueProgress begin(QueueId target, SourceQueue source, long first) {
     return new QueueProgress(target, source, first, first, 0, Chain.START, first, Chain.START);
   }
 
-  /** After more was copied. */
+  /**
+   * Returns the progress after more messages were copied.
+   */
   QueueProgress copied(long nextNow, long bytesNow, Bytes chainNow) {
     return new QueueProgress(
         target, source, first, nextNow, bytesNow, chainNow, comparedNext, comparedChain);
   }
 
-  /** After all of it was compared. */
+  /**
+   * Returns the progress after all copied messages were verified.
+   */
   QueueProgress compared() {
     return new QueueProgress(target, source, first, next, bytes, chain, next, chain);
   }

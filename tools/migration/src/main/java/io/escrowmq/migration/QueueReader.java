@@ -11,12 +11,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * The messages of a source's queue, in order, one page ahead of its reader. Not thread-safe; pages
- * are pulled by other threads.
+ * Iterates over the messages of a source queue, prefetching one page. Not thread-safe; other threads pull the pages.
  */
 final class QueueReader {
 
-  /** By the store time of the next message; ties by queue, so that every run is the same. */
+  /**
+   * Orders by the store time of the next message, and then by queue so that the order is deterministic.
+   */
   static final Comparator<QueueReader> BY_TIME =
       Comparator.<QueueReader>comparingLong(reader -> reader.headTimeMs)
           .thenComparing(reader -> reader.queue.target());
@@ -29,10 +30,9 @@ final class QueueReader {
   private long headTimeMs;
 
   /**
-   * How pages are pulled.
-   *
-   * @param atOnce limits pulls under way
-   * @param pageBytes wished size of a page
+   * Pulls pages asynchronously.
+   * @param atOnce limits the number of concurrent pulls
+   * @param pageBytes the requested page size
    */
   record Pulls(SourceCluster source, Executor threads, Semaphore atOnce, int pageBytes) {
 
@@ -61,7 +61,9 @@ final class QueueReader {
     return queue;
   }
 
-  /** True if there is a next message; then it is loaded. */
+  /**
+   * Whether there is a next message. Loads the next page if necessary.
+   */
   boolean hasNext() {
     if (loaded.isEmpty() && next < queue.end()) {
       load();

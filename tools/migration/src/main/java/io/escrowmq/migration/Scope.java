@@ -1,11 +1,17 @@
 package io.escrowmq.migration;
 
-/** Which messages of a queue are copied the first time; later runs go on from there. */
+/**
+ * Selects the messages of a queue that the first run copies. Later runs continue from there.
+ */
 enum Scope {
-  /** From the lowest offset that a group has committed; all where no group has. */
+  /**
+   * From the lowest committed offset of any group; all messages if no group has committed.
+   */
   UNCONSUMED,
   /** Everything that the source still has. */
   ALL,
-  /** Only what comes after the first run. */
+  /**
+   * Only messages that arrive after the first run.
+   */
   NONE
 }

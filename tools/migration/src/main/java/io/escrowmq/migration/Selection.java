@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Names that an operator chose: patterns in which {@code *} stands for any characters and {@code ?}
- * for one. A name is chosen if it fits one of them, and none that begins with {@code !}. Only
- * patterns with {@code !}, or none at all, choose everything else.
+ * Selects names by patterns in which {@code *} matches any characters and {@code ?} matches one. A name is selected if it matches an including pattern and no pattern that begins with {@code !}. Without including patterns, every name that is not excluded is selected.
  */
 record Selection(List<Pattern> wanted, List<Pattern> unwanted) {
 

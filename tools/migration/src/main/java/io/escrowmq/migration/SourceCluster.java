@@ -33,12 +33,13 @@ import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running RocketMQ cluster, read through the official client's own calls. Changes nothing there:
- * it joins no group and commits no offset. Thread-safe; every call blocks until the answer.
+ * Reads a running RocketMQ cluster through the official client. Changes nothing in the cluster: joins no group and commits no offset. Thread-safe; every call blocks until the response arrives.
  */
 final class SourceCluster implements AutoCloseable {
 
-  /** A group that every broker has from the start, so that pulling creates none. */
+  /**
+   * A group that every broker has by default, so that pulling creates no group.
+   */
   private static final String GROUP = MixAll.TOOLS_CONSUMER_GROUP;
 
   private static final int ATTEMPTS = 4;
@@ -57,7 +58,9 @@ final class SourceCluster implements AutoCloseable {
   /** Messages of a queue as the broker stored them, in offset order; empty if there are none. */
   record Page(List<Message> messages, long minOffset, long maxOffset) {}
 
-  /** A client that has not asked anything yet. */
+  /**
+   * Creates a client without sending a request.
+   */
   static SourceCluster connect(SourceSettings settings) {
     NettyClientConfig network = new NettyClientConfig();
     network.setUseTLS(settings.tls());
@@ -76,12 +79,16 @@ final class SourceCluster implements AutoCloseable {
         .orElse(null);
   }
 
-  /** The name servers, for people. */
+  /**
+   * Returns the name server addresses, for display.
+   */
   String name() {
     return settings.nameServers();
   }
 
-  /** Everything but messages. */
+  /**
+   * Reads everything except the messages.
+   */
   SourceSnapshot snapshot() {
     ClusterInfo info =
         call(
@@ -133,7 +140,9 @@ final class SourceCluster implements AutoCloseable {
         () -> client.getMaxOffset(broker.address(), clientQueue(queue), timeout()));
   }
 
-  /** Pulls so many bytes; old brokers do not hear of that and have limits of their own. */
+  /**
+   * Pulls up to the given number of bytes. Old brokers ignore the byte limit and apply their own.
+   */
   Page pull(SourceBroker broker, SourceQueue queue, long offset, int maxBytes) {
     PullMessageRequestHeader header = new PullMessageRequestHeader();
     header.setConsumerGroup(GROUP);
@@ -182,7 +191,9 @@ final class SourceCluster implements AutoCloseable {
     return messages;
   }
 
-  /** Sends a request that the client has no call for. */
+  /**
+   * Sends a request for which the client has no method.
+   */
   RemotingCommand ask(String what, SourceBroker broker, int code) {
     return call(
         what,
@@ -206,7 +217,9 @@ final class SourceCluster implements AutoCloseable {
     T run() throws RemotingException, MQBrokerException, InterruptedException;
   }
 
-  /** Calls, again after a pause if the network or a busy broker was in the way. */
+  /**
+   * Runs a call, and retries with a backoff after a network failure or a busy response.
+   */
   <T> T call(String what, String address, Call<T> call) {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -219,7 +232,8 @@ final class SourceCluster implements AutoCloseable {
           throw refused(what, address, e);
         }
       } catch (RemotingException e) {
-        // The name server answers at once or is not there; a broker may be about to come back.
+        // Do not retry the name server, which either responds immediately or is down; a broker may
+        // be restarting.
         if (attempt == ATTEMPTS || address.equals(ANY_NAME_SERVER)) {
           throw unreachable(what, address, e);
         }
@@ -286,7 +300,7 @@ final class SourceCluster implements AutoCloseable {
   @Override
   public void close() {
     closed.countDown();
-    // Not waited for: the client lets a thread of its own finish a wait of three seconds.
+    // Shut down asynchronously, because the client waits three seconds for one of its threads.
     Thread.ofVirtual().start(client::shutdown);
   }
 }

@@ -6,7 +6,9 @@ import java.util.Set;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.topic.TopicValidator;
 
-/** Which names at the source are the cluster's own, and whose the others are. */
+/**
+ * Classifies the source's topic and group names as system, application or group-owned names.
+ */
 final class SourceNames {
 
   static final String RETRY = MixAll.RETRY_GROUP_TOPIC_PREFIX;
@@ -37,25 +39,33 @@ final class SourceNames {
   SourceNames(SourceSnapshot source) {
     for (OfBroker broker : source.brokers()) {
       groups.addAll(broker.groups().keySet());
-      // Each broker keeps a topic of its own name, and one of its cluster's.
+      // Each broker has a topic with its own name and one with its cluster's name.
       routes.add(broker.broker().name());
     }
     routes.addAll(source.clusters());
     source.clusters().forEach(cluster -> routes.add(cluster + "_" + MixAll.REPLY_TOPIC_POSTFIX));
   }
 
-  /** What a topic is for. */
+  /**
+   * The purpose of a topic.
+   */
   sealed interface Kind {
-    /** The cluster's own. */
+    /**
+     * A system topic.
+     */
     record Internal() implements Kind {}
 
-    /** Of the applications. */
+    /**
+     * An application topic.
+     */
     record Plain() implements Kind {}
 
     /** Retries or dead letters of a group. */
     record OfGroup(String group, boolean deadLetters) implements Kind {}
 
-    /** Retries of a group that is not known, or of one that takes by POP. */
+    /**
+     * Retries of an unknown group, or of a group that consumes by POP.
+     */
     record Unclear() implements Kind {}
   }
 

@@ -3,17 +3,18 @@ package io.escrowmq.migration;
 import java.util.Optional;
 
 /**
- * How a cluster is reached.
- *
+ * The settings for connecting to a cluster.
  * @param nameServers {@code host:port}, several separated by semicolons
- * @param credentials for clusters that ask for them
+ * @param credentials for clusters that require authentication
  * @param tls true to encrypt connections
- * @param timeoutMs longest wait for one answer, milliseconds
+ * @param timeoutMs the request timeout in milliseconds
  */
 record SourceSettings(
     String nameServers, Optional<Credentials> credentials, boolean tls, long timeoutMs) {
 
-  /** What a request is signed with. */
+  /**
+   * The credentials for signing requests.
+   */
   record Credentials(String accessKey, String secretKey) {
 
     @Override

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a cluster said at one time, messages aside.
- *
- * @param clusters names, sorted
+ * A cluster's metadata at one time, without messages.
+ * @param clusters the cluster names, sorted
  * @param brokers sorted by name
  */
 record SourceSnapshot(List<String> clusters, List<OfBroker> brokers) {
@@ -19,11 +18,10 @@ record SourceSnapshot(List<String> clusters, List<OfBroker> brokers) {
   }
 
   /**
-   * One broker.
-   *
-   * @param topics by name, as they are on this broker, system topics too
-   * @param groups by name, system groups too
-   * @param offsets what groups have committed: the next offset that each wants
+   * The metadata of one broker.
+   * @param topics by name, as configured on this broker, including system topics
+   * @param groups by name, including system groups
+   * @param offsets the committed offsets, each the next offset to consume
    */
   record OfBroker(
       SourceBroker broker,
@@ -32,17 +30,17 @@ record SourceSnapshot(List<String> clusters, List<OfBroker> brokers) {
       Map<Position, Long> offsets,
       Waiting waiting) {}
 
-  /** A group's place in a queue of the broker. */
+  /**
+   * Identifies a group's offset in a queue of the broker.
+   */
   record Position(String group, String topic, int queue) {}
 
   /**
-   * Messages that a broker holds and nobody can pull yet.
-   *
+   * The numbers of messages that a broker holds but that cannot be pulled yet.
    * @param delayed waiting for a delay level
-   * @param timed waiting for a time of their own
-   * @param half at most this many: transactions that are not decided, and decided ones that the
-   *     broker has not swept up yet
-   * @param givenUp half messages whose check-backs were used up
+   * @param timed waiting for a delivery time
+   * @param half an upper bound: undecided transactions plus decided ones that the broker has not cleaned up yet
+   * @param givenUp half messages whose check-backs are used up
    */
   record Waiting(long delayed, long timed, long half, long givenUp) {
 

@@ -7,15 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What the target remembers of the migration as a whole: one row, written with every batch.
- *
- * <p>The value is, big-endian: int8 version (1), int64 store time, int64 restamped, 32 bytes
- * fingerprint, and the source's name in UTF-8.
- *
+ * The overall state of the migration, stored as one row of the target and written with every batch. <p>The value is, big-endian: int8 version (1), int64 store time, int64 restamped, 32 bytes fingerprint, and the source's name in UTF-8.
  * @param source the source's cluster names
- * @param lastTimeMs store time of the last message, milliseconds since the epoch
- * @param restamped messages whose store time was raised to that of the one before them
- * @param fingerprint of all other rows when the last run ended; {@link Chain#START} before
+ * @param lastTimeMs the store time of the last message, in milliseconds since the epoch
+ * @param restamped the number of messages whose store time was raised to that of the previous message
+ * @param fingerprint the digest of all other rows at the end of the last run; {@link Chain#START} before that
  */
 record TargetState(String source, long lastTimeMs, long restamped, Bytes fingerprint) {
 

@@ -28,7 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/** The store of the server to be, while no server has it open. Not thread-safe; blocks. */
+/**
+ * The store of the new server, while no server has it open. Blocking and not thread-safe.
+ */
 record TargetStore(Storage storage, Side side) implements AutoCloseable {
 
   private static final int PAGE = 256;
@@ -36,17 +38,23 @@ record TargetStore(Storage storage, Side side) implements AutoCloseable {
   private static final Set<String> OWN_TABLES =
       Set.of(QueueProgress.TABLE, TargetState.TABLE, CopyMark.TABLE);
 
-  /** Opens it, creating what is missing. */
+  /**
+   * Opens the store, creating any missing parts.
+   */
   static TargetStore open(Side side, StorageContext context) {
     return new TargetStore(OfflineStore.open(side, context), side);
   }
 
-  /** What earlier runs left; empty for a store that no run has used. */
+  /**
+   * Returns the state of earlier runs; empty if no run has used the store.
+   */
   Optional<TargetState> state() {
     return storage.tables().get(TargetState.TABLE, TargetState.KEY).map(TargetState::of);
   }
 
-  /** How far each queue is, by its name here. */
+  /**
+   * Returns the progress of each queue, by target queue.
+   */
   Map<QueueId, QueueProgress> progress() {
     Map<QueueId, QueueProgress> all = new HashMap<>();
     rows(
@@ -59,8 +67,7 @@ record TargetStore(Storage storage, Side side) implements AutoCloseable {
   }
 
   /**
-   * Makes sure that this run may write here: the store is empty, or holds nothing but what earlier
-   * runs from the same cluster wrote.
+   * Checks that this run may write to the store: the store must be empty, or contain only data from earlier runs from the same cluster.
    */
   void check(String source) {
     Optional<String> unfinished = CopyMark.of(storage);
@@ -88,7 +95,7 @@ record TargetStore(Storage storage, Side side) implements AutoCloseable {
   private void checkUntouched(TargetState state, boolean unfinished) {
     Map<QueueId, QueueProgress> progress = progress();
     boolean same = storage.escrow().counts().isEmpty() && sameEnds(progress);
-    // While the mark is there no server opens the store, and the rows are in the making.
+    // While the mark exists, no server can open the store and the rows are incomplete.
     if (!same || !unfinished && !fingerprint().equals(state.fingerprint())) {
       throw notUsable(
           "was used by a server since it was migrated: what it did would be mixed with this run",
@@ -114,7 +121,9 @@ record TargetStore(Storage storage, Side side) implements AutoCloseable {
     return true;
   }
 
-  /** Keeps servers out until {@link #release}, and remembers where everything comes from. */
+  /**
+   * Blocks servers from opening the store until {@link #release}, and records the source.
+   */
   void reserve(String source, String nameServers) {
     CopyMark.set(
         storage,
@@ -171,7 +180,9 @@ record TargetStore(Storage storage, Side side) implements AutoCloseable {
     await(send(mutations));
   }
 
-  /** Writes a batch; wait for it before the next one, so that none is missing between two. */
+  /**
+   * Writes a batch asynchronously. Wait for the result before the next batch, so that a failure leaves no gap.
+   */
   CompletableFuture<WriteReceipt> send(List<? extends Mutation> mutations) {
     return storage
         .write(new WriteBatch(List.copyOf(mutations), Optional.of(Durability.WRITTEN)))

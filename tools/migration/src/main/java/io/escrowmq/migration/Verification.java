@@ -18,8 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads the target back and compares it with what was pulled: messages that no earlier run has
- * compared, and every row. One run; not thread-safe.
+ * Reads the target back and compares it with the pulled data: all messages that no earlier run has verified, and every row. Single-use and not thread-safe.
  */
 final class Verification {
 
@@ -38,7 +37,9 @@ final class Verification {
     this.listener = listener;
   }
 
-  /** Remembers for later runs which messages are equal. Answers what differs, by topic or table. */
+  /**
+   * Verifies the target and records the verified offsets for later runs. Returns the differences by topic or table.
+   */
   Map<String, String> run(Collection<QueueProgress> queues, List<Mutation.Put> rows) {
     total = queues.stream().mapToLong(it -> it.next() - it.comparedNext()).sum() + rows.size();
     listener.progress(CopyStep.COMPARISON, 0, total);

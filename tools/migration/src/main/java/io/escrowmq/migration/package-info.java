@@ -1,8 +1,5 @@
 /**
- * Copies what a running RocketMQ cluster holds into the store of a server to be: a client of the
- * cluster on one side, a storage engine on the other, and a plan, a copy and a comparison between
- * them. What was copied so far is kept in the target with every batch, so that a run can be
- * repeated at any time and goes on where the last one was.
+ * Copies the data of a running RocketMQ cluster into the store of a new server. A run reads the cluster through the official client, makes a plan, copies into a storage engine and verifies the result. Progress is stored in the target with every batch, so a run can be repeated at any time and resumes where the previous one stopped.
  */
 @NullMarked
 package io.escrowmq.migration;

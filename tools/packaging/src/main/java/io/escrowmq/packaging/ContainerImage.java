@@ -22,21 +22,26 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An installation as a container image, in a file that {@code docker load}, {@code podman load} and
- * {@code skopeo copy docker-archive:...} take. Neither a container engine nor a network is needed.
+ * Writes an installation as a container image file for {@code docker load}, {@code podman load} and {@code skopeo copy docker-archive:...}. Needs neither a container engine nor a network.
  */
 final class ContainerImage {
 
-  /** Where the Java runtime belongs. */
+  /**
+   * The location of the Java runtime in the image.
+   */
   static final String RUNTIME = "/opt/escrowmq/runtime";
 
-  /** Where the server looks for what lets it start fast; it starts without, too. */
+  /**
+   * The location of the server's AOT cache, which speeds up the start but is optional.
+   */
   static final String START_CACHE = "/opt/escrowmq/cache/mq-server.aot";
 
   private static final String HOME = "/opt/escrowmq";
   private static final String DATA = "/var/lib/escrowmq";
 
-  /** Who runs the server: a number, because an image without a base knows no names. */
+  /**
+   * The user that runs the server. Numeric, because an image without a base has no user names.
+   */
   private static final String USER = "10001:10001";
 
   private static final List<String> COMMAND =
@@ -52,7 +57,9 @@ final class ContainerImage {
           "-jar",
           HOME + "/lib/mq-server.jar");
 
-  /** There may be no shell for {@code bin/mq}. */
+  /**
+   * The command that runs the CLI directly, because the image may have no shell for {@code bin/mq}.
+   */
   private static final String CLIENT =
       RUNTIME + "/bin/java -jar " + HOME + "/lib/mq-server.jar cli";
 
@@ -60,11 +67,9 @@ final class ContainerImage {
 
   /**
    * Writes the image.
-   *
-   * @param base image to build upon, as a file; null for an empty one
-   * @param system folders and files of this machine beside the installation, by their places in the
-   *     image: the Java runtime, and without a base the C library
-   * @param scratch folder for the layers
+   * @param base the base image file; null for an empty base
+   * @param system local folders and files to add, by their paths in the image: the Java runtime and, without a base, the C library
+   * @param scratch a folder for the layers
    */
   static void write(
       Installation installation,
@@ -135,7 +140,9 @@ final class ContainerImage {
         .addLabel("org.opencontainers.image.licenses", "Apache-2.0");
   }
 
-  /** Adds a file, or a folder with everything in it. */
+  /**
+   * Adds a file, or a folder recursively.
+   */
   private static void add(FileEntriesLayer.Builder layer, Path source, String place)
       throws IOException {
     layer.addEntryRecursive(

@@ -17,18 +17,21 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Everything that the programs contain, with its licences: the software bill of materials in the
- * format of CycloneDX.
+ * The software bill of materials in CycloneDX format: all components of the programs, with their licences.
  */
 final class Contents {
 
-  /** The list's name, in an installation and beside the packages. */
+  /**
+   * The file name, both in an installation and beside the packages.
+   */
   static final String FILE = "sbom.cdx.json";
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final String REF = "bom-ref";
 
-  /** Less is only a note that there is no text. */
+  /**
+   * A shorter text is only a note that the licence text is unavailable.
+   */
   private static final int SHORTEST_TEXT = 100;
 
   private final ObjectNode list;
@@ -40,9 +43,8 @@ final class Contents {
   }
 
   /**
-   * Joins the lists that the build made for each program.
-   *
-   * @throws IOException if one is missing, or the licence of something is unknown
+   * Merges the lists that the build made for each program.
+   * @throws IOException if a list is missing or a component's licence is unknown
    */
   static Contents of(SourceTree tree, List<String> programs) throws IOException {
     ObjectNode list = JSON.createObjectNode();
@@ -89,7 +91,9 @@ final class Contents {
     }
   }
 
-  /** Notes a component's licences, and keeps each text once instead of with every component. */
+  /**
+   * Records a component's licences, and stores each licence text once instead of with every component.
+   */
   private void takeLicences(JsonNode component) throws IOException {
     List<String> names = new ArrayList<>();
     boolean known = false;

@@ -17,7 +17,9 @@ import org.vafer.jdeb.producers.DataProducerFile;
 import org.vafer.jdeb.producers.DataProducerLink;
 import org.vafer.jdeb.utils.MapVariableResolver;
 
-/** An installation as {@code .deb}: programs below /usr, settings in /etc, data in /var/lib. */
+/**
+ * Writes an installation as a {@code .deb}, with programs in /usr, settings in /etc and data in /var/lib.
+ */
 final class DebianPackage {
 
   private static final String HOME = "/usr/share/escrowmq";
@@ -33,17 +35,21 @@ final class DebianPackage {
     this.installation = installation;
   }
 
-  /** The version as Debian orders it: a snapshot comes before its release. */
+  /**
+   * Returns the version in Debian's form, in which a snapshot sorts before its release.
+   */
   static String version(SourceTree tree) {
     return tree.version().replace("-", "~");
   }
 
-  /** The scratch folder gets files that are different from those of the archive. */
+  /**
+   * Writes the package. The scratch folder receives the files that differ from those in the archive.
+   */
   static void write(Installation installation, Path scratch, Path target) throws IOException {
     DebianPackage debian = new DebianPackage(installation);
     Files.createDirectories(scratch);
     debian.addFiles(scratch);
-    // Relative, so that they are right below any root.
+    // Relative links work under any root.
     debian.link("/usr/bin/mq", "../share/escrowmq/bin/mq");
     debian.link(HOME + "/conf", "../../../etc/escrowmq");
     debian.link(HOME + "/cache", "../../../var/cache/escrowmq");
@@ -68,7 +74,9 @@ final class DebianPackage {
     files.addAll(settings);
   }
 
-  /** Settings that say where the package keeps data. */
+  /**
+   * Returns a copy of the settings with the package's data directory.
+   */
   private static Path ownDataDirectory(Path source, Path scratch) throws IOException {
     String text = Files.readString(source);
     if (!text.contains(DATA_DIR)) {
@@ -101,7 +109,7 @@ final class DebianPackage {
     maker.setDeb(target.toFile());
     maker.setControl(control);
     maker.setResolver(new MapVariableResolver(Map.of("version", version(tree))));
-    maker.setCompression("none"); // nearly all of it are jars, which are compressed
+    maker.setCompression("none"); // the contents are mostly jars, which are already compressed
     maker.setOutputTimestampMs(tree.time().toEpochMilli());
     try {
       maker.validate();
@@ -111,7 +119,9 @@ final class DebianPackage {
     }
   }
 
-  /** The library tells of every file; only what is wrong is of interest. */
+  /**
+   * Suppresses the library's per-file messages and prints only warnings.
+   */
   private static final class Quiet implements Console {
 
     @Override

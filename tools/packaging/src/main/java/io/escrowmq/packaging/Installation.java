@@ -18,23 +18,22 @@ import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.commons.io.FileUtils;
 
 /**
- * The folder that every package holds: {@code bin}, {@code conf}, {@code lib}, {@code docs} and so
- * on, as it is on an operator's machine.
- *
- * @param folder its place
- * @param tree what it was made from
+ * The folder that every package contains, with {@code bin}, {@code conf}, {@code lib}, {@code docs} and so on, as installed on an operator's machine.
+ * @param folder the folder's location
+ * @param tree the source tree from which the folder was built
  */
 record Installation(Path folder, SourceTree tree) {
 
-  /** Programs, named like their modules; each has its libraries in the folder {@code lib/lib}. */
+  /**
+   * The programs, named after their modules. Their libraries are in the folder {@code lib/lib}.
+   */
   private static final List<String> PROGRAMS = List.of("mq-server", "migration", "storage-check");
 
   private static final List<String> PAGES = List.of("README.md", "CHANGELOG.md", "LICENSE");
 
   /**
-   * Makes the folder anew.
-   *
-   * @param target where it shall be; what is there is deleted
+   * Creates the folder from scratch.
+   * @param target the folder's location; existing contents are deleted
    * @throws IOException also if a program was not built
    */
   static Installation lay(SourceTree tree, Path target) throws IOException {
@@ -65,17 +64,23 @@ record Installation(Path folder, SourceTree tree) {
     }
   }
 
-  /** True for the settings, which may have passwords in them. */
+  /**
+   * Whether the file is the settings file, which may contain passwords.
+   */
   static boolean isSettings(Path file) {
     return file.endsWith("conf/escrowmq.yaml");
   }
 
-  /** True for what people run and not only read. */
+  /**
+   * Whether the file is an executable.
+   */
   static boolean isProgram(Path file) {
     return file.startsWith("bin");
   }
 
-  /** Copies programs with their libraries, and returns a sum of all their bytes. */
+  /**
+   * Copies the programs with their libraries, and returns a checksum of all their bytes.
+   */
   private static String copyPrograms(SourceTree tree, Path lib) throws IOException {
     Path libraries = Files.createDirectories(lib.resolve("lib"));
     MessageDigest sum = DigestUtils.getSha256Digest();
@@ -95,7 +100,9 @@ record Installation(Path folder, SourceTree tree) {
     return HexFormat.of().formatHex(sum.digest(), 0, 8);
   }
 
-  /** The libraries that a program names: its folder may have others, of earlier builds. */
+  /**
+   * Returns the libraries in a program's manifest. The folder may also contain libraries from earlier builds.
+   */
   private static List<String> libraries(Path jar) throws IOException {
     try (JarFile program = new JarFile(jar.toFile())) {
       String path = program.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH);

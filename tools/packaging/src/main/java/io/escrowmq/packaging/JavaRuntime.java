@@ -18,14 +18,14 @@ import java.util.zip.ZipFile;
 import org.apache.commons.io.FileUtils;
 
 /**
- * What an image needs to run Java: a runtime without the development tools, made of the JDK that
- * runs this, and the system libraries that it and the storage engines load.
- *
- * @param scratch folder for both
+ * Builds the files that an image needs to run Java: a runtime without development tools, linked from the running JDK, and the system libraries that the runtime and the storage engines load.
+ * @param scratch a working folder
  */
 record JavaRuntime(Path scratch) {
 
-  /** Everything that servers and the tools of an operator may use. */
+  /**
+   * The modules that servers and operators' tools may use.
+   */
   private static final String MODULES =
       "java.se,jdk.unsupported,jdk.management,jdk.naming.dns,jdk.zipfs,jdk.jfr,jdk.jcmd,jdk.net,"
           + "jdk.charsets,jdk.localedata,jdk.crypto.cryptoki";
@@ -33,7 +33,9 @@ record JavaRuntime(Path scratch) {
   /** A line of ldd, for example {@code libm.so.6 => /lib/x86_64-linux-gnu/libm.so.6 (0x0...)}. */
   private static final Pattern LIBRARY = Pattern.compile("(?m)^\\s*(?:\\S+ => )?(/\\S+) \\(0x");
 
-  /** What Debian says about the licences of those libraries, and the licences. */
+  /**
+   * Debian's copyright notices for those libraries, and the licence texts.
+   */
   private static final List<String> NOTICES =
       List.of(
           "doc/libc6/copyright",
@@ -45,7 +47,9 @@ record JavaRuntime(Path scratch) {
 
   private static final Pattern MISSING = Pattern.compile("(?m)^\\s*(\\S+) => not found");
 
-  /** The architecture's name among container images. */
+  /**
+   * Returns the architecture name used by container images.
+   */
   static String architecture() {
     return isArm() ? "arm64" : "amd64";
   }
@@ -71,10 +75,8 @@ record JavaRuntime(Path scratch) {
   }
 
   /**
-   * Makes what lets the server of an image start in half the time, as an installed one makes it for
-   * itself. It fits only files of the time and size that they have now.
-   *
-   * @param runtime what {@link #link} made
+   * Creates the AOT cache that halves the start time of an image's server; an installed server creates its own. The cache is valid only for files with their current timestamps and sizes.
+   * @param runtime the result of {@link #link}
    */
   Path startCache(Installation installation, Path runtime) throws IOException {
     for (Path folder : List.of(installation.folder(), runtime)) {
@@ -107,9 +109,8 @@ record JavaRuntime(Path scratch) {
   }
 
   /**
-   * The C library and the others that Java and RocksDB need, by their places in an image.
-   *
-   * @throws IOException where they are not those of a Linux with glibc
+   * Returns the C library and the other libraries that Java and RocksDB need, by their paths in an image.
+   * @throws IOException if this machine is not a Linux with glibc
    */
   Map<String, Path> systemLibraries(Installation installation) throws IOException {
     if (!Files.exists(Path.of("/usr/bin/ldd"))) {
@@ -140,7 +141,9 @@ record JavaRuntime(Path scratch) {
     return found;
   }
 
-  /** The native part of RocksDB, out of its jar. */
+  /**
+   * Extracts RocksDB's native library from its jar.
+   */
   private Path rocksdb(Path libraries) throws IOException {
     Path jar;
     try (Stream<Path> all = Files.list(libraries)) {

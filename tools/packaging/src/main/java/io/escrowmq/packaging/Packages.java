@@ -17,10 +17,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The program behind {@code ./mq package}: writes everything that a server is installed from. */
+/**
+ * The main class of {@code ./mq package}, which writes all installation packages.
+ */
 @Command(
     name = "./mq package",
-    description = "Writes what a server is installed from into target/dist.",
+    description = "Writes the installation packages of the server into target/dist.",
     mixinStandardHelpOptions = true)
 public final class Packages implements Callable<Integer> {
 
@@ -30,15 +32,14 @@ public final class Packages implements Callable<Integer> {
   @Option(
       names = "--version-name",
       paramLabel = "VERSION",
-      description = "Another version than that of the source tree")
+      description = "A version to use instead of the source tree's")
   private @Nullable String version;
 
   @Option(
       names = "--base",
       paramLabel = "TAR",
       description =
-          "Image that the container image is built upon, as docker save or skopeo copy writes it;"
-              + " needs glibc. Default: none, and the C library of this machine")
+          "Base image for the container image, as written by docker save or skopeo copy;" + " needs glibc. Default: no base, with the C library of this machine")
   private @Nullable Path base;
 
   @Option(names = "--no-image", description = "Writes no container image")
@@ -101,7 +102,9 @@ public final class Packages implements Callable<Integer> {
     return 0;
   }
 
-  /** As sha256sum writes and checks them. */
+  /**
+   * Returns checksum lines in the format of sha256sum.
+   */
   private static List<String> sums(List<Path> files) throws IOException {
     List<String> lines = new ArrayList<>();
     for (Path file : files) {

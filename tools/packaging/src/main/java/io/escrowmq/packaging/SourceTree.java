@@ -9,10 +9,9 @@ import java.util.regex.Pattern;
 
 /**
  * A source tree whose programs were built.
- *
- * @param folder the one with the root {@code pom.xml}
- * @param version of everything in it
- * @param time that every file in a package has, so that the same sources make the same bytes
+ * @param folder the folder with the root {@code pom.xml}
+ * @param version the project version
+ * @param time the timestamp of every file in a package, which makes builds reproducible
  */
 record SourceTree(Path folder, String version, Instant time) {
 
@@ -21,9 +20,8 @@ record SourceTree(Path folder, String version, Instant time) {
       Pattern.compile("<project.build.outputTimestamp>(.+)</project.build.outputTimestamp>");
 
   /**
-   * Reads version and time from the root {@code pom.xml}.
-   *
-   * @throws IOException if it is missing or does not say them
+   * Reads the version and the timestamp from the root {@code pom.xml}.
+   * @throws IOException if the file is missing or lacks either value
    */
   static SourceTree at(Path folder) throws IOException {
     Path file = folder.resolve("pom.xml");

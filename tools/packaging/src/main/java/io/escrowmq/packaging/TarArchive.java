@@ -12,7 +12,9 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
 import org.apache.commons.compress.compressors.gzip.GzipParameters;
 
-/** An installation as {@code .tar.gz}; the same files make the same bytes, whenever and by whom. */
+/**
+ * Writes an installation as a reproducible {@code .tar.gz}: the same files always produce the same bytes.
+ */
 final class TarArchive {
 
   private static final int PROGRAM = 0755;
@@ -21,11 +23,13 @@ final class TarArchive {
 
   private TarArchive() {}
 
-  /** The name is that of the one folder in it. */
+  /**
+   * Writes the archive, which contains one top-level folder with the given name.
+   */
   static void write(Installation installation, String name, Path target) throws IOException {
     GzipParameters gzip = new GzipParameters();
-    // Nearly all of it are jars, which are compressed; and no two versions of zlib make the same of
-    // it.
+    // The contents are mostly jars, which are already compressed, and different zlib versions
+    // produce different output.
     gzip.setCompressionLevel(Deflater.NO_COMPRESSION);
     try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(target));
         TarArchiveOutputStream tar =

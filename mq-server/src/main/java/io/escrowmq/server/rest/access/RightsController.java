@@ -27,7 +27,9 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** What users may do: their access control lists. */
+/**
+ * The permissions of users, as access control lists.
+ */
 @RestController
 @Needs(Role.LOOK)
 @AnsweredBy(AnsweredBy.Who.ANY_BROKER)
@@ -35,12 +37,11 @@ import org.springframework.web.bind.annotation.RestController;
 record RightsController(Doors doors, RestCaller caller) {
 
   /**
-   * An entry of a list.
-   *
+   * An entry of an access control list.
    * @param resource for example {@code Topic:orders*}
    * @param actions for example {@code Pub}
    * @param decision {@code ALLOW} if absent
-   * @param addresses from where it counts; absent or empty: from everywhere
+   * @param addresses the source addresses to which the entry applies; all addresses if absent or empty
    */
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   record Entry(
@@ -82,17 +83,15 @@ record RightsController(Doors doors, RestCaller caller) {
           .apply(text)
           .orElseThrow(() ->
               ApiException.invalid(
-                  "'" + text + "' is no " + what,
+                  "'" + text + "' is not a valid " + what,
                   "A resource is like Topic:orders, Topic:orders* or Group:*, an action Pub, Sub,"
                       + " Create, Update, Delete, Get, List or All, an address 10.0.0.0/8."));
     }
   }
 
   /**
-   * What a user may do.
-   *
-   * @param defaults what counts where no entry matches, as RocketMQ's tools can set it; absent if
-   *     there is nothing
+   * The permissions of a user.
+   * @param defaults the entries that apply if no other entry matches, as RocketMQ's tools can set them; absent if there are none
    */
   record Rights(
       @Nullable List<Entry> entries,
@@ -105,14 +104,15 @@ record RightsController(Doors doors, RestCaller caller) {
     }
   }
 
-  /** The entries that a user is to have; absent defaults stay as they are. */
+  /**
+   * The entries that a user is to have. If the defaults are absent, they stay unchanged.
+   */
   record RightsWish(
       @Nullable List<Entry> entries, @Nullable List<Entry> defaults, @Nullable String reason) {}
 
   /**
-   * What a user may do to topics, groups and the cluster.
-   *
-   * @param name of the user
+   * Returns a user's permissions on topics, groups and the cluster.
+   * @param name the user's name
    */
   @GetMapping
   Rights show(@PathVariable String name) {
@@ -120,9 +120,8 @@ record RightsController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Replaces what a user may do.
-   *
-   * @param name of the user
+   * Replaces a user's permissions.
+   * @param name the user's name
    */
   @PutMapping
   @AnsweredBy(AnsweredBy.Who.EACH_BROKER)
@@ -131,7 +130,7 @@ record RightsController(Doors doors, RestCaller caller) {
     if (wish.entries() == null) {
       throw ApiException.invalid(
           "The request has no 'entries'",
-          "Send all that the user is to have; an empty list takes every right away.");
+          "Send all entries that the user is to have; an empty list revokes all permissions.");
     }
     caller.because(wish.reason());
     Acl before = current(name);

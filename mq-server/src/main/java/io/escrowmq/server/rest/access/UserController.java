@@ -27,7 +27,9 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Users. Secrets come in and never go out. */
+/**
+ * Manages users. Secrets are accepted but never returned.
+ */
 @RestController
 @Needs(Role.LOOK)
 @AnsweredBy(AnsweredBy.Who.ANY_BROKER)
@@ -38,8 +40,7 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
 
   /**
    * A user.
-   *
-   * @param roles as they were given, without those that are part of others
+   * @param roles the assigned roles, without the roles that they imply
    */
   record UserView(String name, User.Type type, boolean enabled, Set<Role> roles) {
     static UserView of(User user) {
@@ -49,18 +50,21 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
   }
 
   /**
-   * Some users, by name.
-   *
-   * @param total how many fit, on all pages
-   * @param nextCursor absent at the end
+   * A page of users, sorted by name.
+   * @param total the number of matching users on all pages
+   * @param nextCursor the cursor of the next page; absent on the last page
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record UserList(List<UserView> users, int total, @Nullable String nextCursor) {}
 
-  /** Which users are wanted; all of them on one page without a limit. */
+  /**
+   * The filter for users. Without a limit, all users are returned on one page.
+   */
   record Question(@Nullable Integer limit, @Nullable String cursor, @Nullable String search) {}
 
-  /** What a user is to be like; what is absent stays as it is, or is usual in a new one. */
+  /**
+   * The requested settings of a user. An absent setting stays unchanged, or gets its default for a new user.
+   */
   record UserWish(
       @Nullable String secret,
       User.@Nullable Type type,
@@ -68,7 +72,9 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
       @Nullable Set<Role> roles,
       @Nullable String reason) {
 
-    /** The user that comes of it. */
+    /**
+     * Returns the user with these settings applied.
+     */
     User applied(User before) {
       return new User(
           before.name(),
@@ -78,14 +84,18 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
           roles == null ? before.roles() : roles);
     }
 
-    /** Without the secret. */
+    /**
+     * Omits the secret.
+     */
     @Override
     public String toString() {
       return "UserWish[" + type + ", " + enabled + ", " + roles + "]";
     }
   }
 
-  /** Users without their secrets, in name order. */
+  /**
+   * Lists the users without their secrets, sorted by name.
+   */
   @GetMapping
   UserList list(Question question) {
     int limit = question.limit() == null ? Integer.MAX_VALUE : question.limit();
@@ -109,9 +119,8 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
   }
 
   /**
-   * A user.
-   *
-   * @param name of the user
+   * Returns a user.
+   * @param name the user's name
    */
   @GetMapping("/{name}")
   UserView show(@PathVariable String name) {
@@ -119,9 +128,8 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
   }
 
   /**
-   * Creates or changes a user; what is absent stays.
-   *
-   * @param name of the user
+   * Creates or changes a user. Absent settings stay unchanged.
+   * @param name the user's name
    */
   @PutMapping("/{name}")
   @AnsweredBy(AnsweredBy.Who.EACH_BROKER)
@@ -148,9 +156,8 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
   }
 
   /**
-   * Removes a user with its rights.
-   *
-   * @param name of the user
+   * Deletes a user and the user's permissions.
+   * @param name the user's name
    */
   @DeleteMapping("/{name}")
   @AnsweredBy(AnsweredBy.Who.EACH_BROKER)
@@ -166,7 +173,9 @@ record UserController(Doors doors, RestCaller caller, Sessions sessions) {
     return doors.current().authority().users();
   }
 
-  /** The user of this name, or a refusal. */
+  /**
+   * Returns the user with this name, or rejects the request if there is none.
+   */
   static User existing(Users users, String name) {
     return users
         .find(name)

@@ -1,4 +1,6 @@
-/** Users and what they may do, for administrators: start at {@code UserController}. */
+/**
+ * The routes with which administrators manage users and their permissions. Start at {@code UserController}.
+ */
 @NullMarked
 package io.escrowmq.server.rest.access;
 

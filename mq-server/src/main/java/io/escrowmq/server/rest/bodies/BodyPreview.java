@@ -12,33 +12,44 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The beginning of a body for people: text, never markup.
- *
- * @param cut true if the body goes on
- * @param packed how the body is still packed, for example {@code zstd}; absent if it is plain
+ * A readable preview of the beginning of a message body. It is always plain text, never markup.
+ * @param cut true if the body is longer than the preview
+ * @param packed the compression that the body still has, for example {@code zstd}; absent if it is uncompressed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BodyPreview(Kind kind, String text, boolean cut, @Nullable String packed) {
 
-  /** Enough to tell messages of a list apart. */
+  /**
+   * The preview size in lists: enough to tell messages apart.
+   */
   public static final int IN_LISTS = 512;
 
-  /** Enough to read a usual message. */
+  /**
+   * The preview size for a single message: enough to read a typical message.
+   */
   public static final int ALONE = 16 * 1024;
 
   private static final int BYTES_IN_LINE = 16;
   private static final int MOST_IN_HEX = 1024;
 
-  /** What the text is. */
+  /**
+   * The format of the preview's text.
+   */
   public enum Kind {
-    /** Over several lines. */
+    /**
+     * JSON, formatted over several lines.
+     */
     JSON,
     TEXT,
-    /** Bytes as pairs of digits, 16 in a line. */
+    /**
+     * Bytes as pairs of hexadecimal digits, 16 per line.
+     */
     HEX
   }
 
-  /** Of so many bytes of the plain body at the most. */
+  /**
+   * Returns a preview of at most the given number of bytes of the uncompressed body.
+   */
   public static BodyPreview of(Message message, int mostBytes) {
     PlainBody body = PlainBody.of(message, mostBytes);
     Optional<String> text = body.packed().isPresent() ? Optional.empty() : text(body);
@@ -50,11 +61,13 @@ public record BodyPreview(Kind kind, String text, boolean cut, @Nullable String 
         json.isPresent() ? Kind.JSON : Kind.TEXT, json.orElse(text.get()), body.cut(), null);
   }
 
-  /** Empty if it is no UTF-8, or has characters that no text has. */
+  /**
+   * Decodes the body as text. Returns empty if the body is not UTF-8 or contains control characters.
+   */
   static Optional<String> text(PlainBody body) {
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     CharBuffer text = CharBuffer.allocate(body.bytes().remaining());
-    // The last character of what was cut may be there in part: that is no fault of the text.
+    // A truncated body may end in the middle of a character, which is not a decoding error.
     CoderResult result = decoder.decode(body.bytes().duplicate(), text, !body.cut());
     if (result.isError()) {
       return Optional.empty();

@@ -7,8 +7,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Lays JSON out over lines. Everything but the blanks between its parts stays as it was written:
- * the digits of an amount, the order of members and those that come twice.
+ * Formats JSON over several lines. Only the whitespace between tokens changes: the digits of numbers, the order of members and duplicate members are preserved.
  */
 final class JsonLayout {
 
@@ -17,7 +16,9 @@ final class JsonLayout {
 
   private JsonLayout() {}
 
-  /** Empty if the text is no object and no array, or is nested so deeply that lines do not help. */
+  /**
+   * Returns the formatted text. Returns empty if the text is not an object or an array, or is nested so deeply that indentation would inflate it too much.
+   */
   static Optional<String> of(String text) {
     String trimmed = text.strip();
     if (!trimmed.startsWith("{") && !trimmed.startsWith("[")) {

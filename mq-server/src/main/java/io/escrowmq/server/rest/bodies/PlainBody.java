@@ -8,12 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The beginning of a body as its producer wrote it. Only as much is unpacked as is wanted: what
- * would become gigabytes costs no more than any other body.
- *
- * @param bytes at most as many as were wanted
- * @param cut true if there are more
- * @param packed how the bytes are still packed; empty if they are plain
+ * The beginning of a body as its producer wrote it. Only the requested amount is decompressed, so a body that expands to gigabytes costs no more than any other.
+ * @param bytes at most the requested number of bytes
+ * @param cut true if the body has more bytes
+ * @param packed the compression that the bytes still have; empty if they are uncompressed
  */
 public record PlainBody(ByteBuffer bytes, boolean cut, Optional<String> packed) {
 

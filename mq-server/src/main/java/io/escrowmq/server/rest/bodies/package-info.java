@@ -1,6 +1,5 @@
 /**
- * Bodies of messages as people read them: unpacked within limits, as text or in hexadecimal digits.
- * Start at {@link io.escrowmq.server.rest.bodies.BodyPreview}.
+ * Makes message bodies readable: decompresses them within limits, and shows them as text or in hexadecimal. Start at {@link io.escrowmq.server.rest.bodies.BodyPreview}.
  */
 @NullMarked
 package io.escrowmq.server.rest.bodies;

@@ -23,32 +23,36 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Decides several transactions by hand. A preview finds them and says them in numbers; a decision
- * names those that the preview found, so that nothing is decided that nobody saw.
+ * Decides several transactions manually. A preview finds the transactions and summarizes them. The decision then names the transactions that the preview found, so that no transaction is decided unseen.
  */
 @RestController
 @Needs(Role.SETTLE)
 @RequestMapping("/api/v1/transactions/decisions")
 record DecisionsController(Doors doors, RestCaller caller) {
 
-  /** Most transactions that one preview finds. */
+  /**
+   * The maximum number of transactions that one preview finds.
+   */
   static final int MOST_FOUND = 10_000;
 
-  /** Most transactions that one request decides. */
+  /**
+   * The maximum number of transactions that one request decides.
+   */
   static final int MOST_DECIDED = 1_000;
 
-  /** Less than a server waits for another one that it hands a request on to. */
+  /**
+   * Shorter than the timeout of a server that forwards the request.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(8);
 
   private static final String REARM = "rearm";
 
   /**
-   * Which transactions, as in their list.
-   *
-   * @param state {@code held}, {@code parked}, or both with a comma; absent: parked ones
-   * @param key a key of their messages
-   * @param minAge time since the half message came, for example {@code 5m}
-   * @param proposed true for those only that somebody proposed to decide so
+   * The filter for transactions, as in the list of transactions.
+   * @param state {@code held}, {@code parked}, or both separated by a comma; parked transactions if absent
+   * @param key a key of the transactions' messages
+   * @param minAge the minimum time since the half message arrived, for example {@code 5m}
+   * @param proposed true to select only transactions for which this decision has been proposed
    */
   record All(
       @Nullable String state,
@@ -64,16 +68,13 @@ record DecisionsController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * What is wanted: with {@code preview}, either {@code all} or {@code handles}; else {@code
-   * handles}.
-   *
-   * @param decision {@code commit}, {@code rollback}, or {@code rearm} to have producers asked
-   *     again
-   * @param handles up to 1000 transactions; in a preview up to 10000
-   * @param preview true to change nothing and hear which transactions these are
-   * @param reason why; kept in the audit record of each
-   * @param operator who, as name@host, where the server does not ask its users
-   * @param cursor to go on with a preview of all, as the last answer said
+   * A request to decide several transactions. A preview needs either {@code all} or {@code handles}; a decision needs {@code handles}.
+   * @param decision {@code commit}, {@code rollback}, or {@code rearm} to resume check-backs
+   * @param handles up to 1000 transactions, or up to 10000 in a preview
+   * @param preview true to list the affected transactions without changing anything
+   * @param reason the reason, which is kept in the audit record of each transaction
+   * @param operator the operator, as name@host, if the server does not authenticate users
+   * @param cursor the cursor from the previous response, to continue a preview with {@code all}
    */
   record Wish(
       @Nullable String decision,
@@ -90,17 +91,15 @@ record DecisionsController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * What was done, or would be.
-   *
-   * @param count how many are undecided, in a preview; else how many are decided so now, proposed
-   *     or re-armed
-   * @param kinds in a preview, how many there are of each producer group, topic and state
+   * The result of a decision or of its preview.
+   * @param count in a preview, the number of undecided transactions; otherwise the number that are decided as requested, proposed or re-armed
+   * @param kinds in a preview, the counts by producer group, topic and state
    * @param handles in a preview, the transactions
-   * @param repeated of {@code count}, how many had been decided so by somebody else before
-   * @param proposed of {@code count}, how many wait for a second operator
-   * @param refused what could not be done, for example because it was decided otherwise meanwhile
-   * @param left transactions for which there was no time: send these again
-   * @param complete false if there are more: go on with {@code left} or {@code nextCursor}
+   * @param repeated the part of {@code count} that already had this decision
+   * @param proposed the part of {@code count} that waits for a second operator
+   * @param refused the transactions that were rejected, for example because they got the opposite decision in the meantime
+   * @param left the transactions that were not processed in time; send these again
+   * @param complete false if there are more; continue with {@code left} or {@code nextCursor}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Result(
@@ -116,8 +115,7 @@ record DecisionsController(Doors doors, RestCaller caller) {
       @Nullable String nextCursor) {}
 
   /**
-   * Decides several transactions by hand, each as if it were the only one. With {@code preview}
-   * says which ones a filter finds.
+   * Decides several transactions manually, each independently of the others. With {@code preview}, reports the transactions that a filter finds.
    */
   @PostMapping
   @MergedBy(DecisionsMerge.class)
@@ -134,7 +132,7 @@ record DecisionsController(Doors doors, RestCaller caller) {
     }
     if (wish.all() != null) {
       throw ApiException.invalid(
-          "'all' goes with 'preview': a decision names its transactions",
+          "'all' requires 'preview': a decision must name its transactions",
           "Send the 'handles' that the preview gives.");
     }
     List<String> handles = handles(wish, MOST_DECIDED);

@@ -11,7 +11,9 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Each broker decides what it has; what one does not know is the next one's. */
+/**
+ * Lets each broker decide its own transactions, and passes the unknown handles on to the next broker.
+ */
 public final class DecisionsMerge implements MergeFunction {
 
   private static final String NOT_FOUND = "TRANSACTION_NOT_FOUND";
@@ -90,7 +92,7 @@ public final class DecisionsMerge implements MergeFunction {
       unknown.forEach(it ->
           refused.add(new ManyDecisions.Refusal(it, NOT_FOUND, "There is no transaction " + it)));
     } else {
-      left.addAll(unknown); // other brokers were not asked
+      left.addAll(unknown); // the remaining brokers were not called
     }
     long repeated = total(parts, Result::repeated);
     long proposed = total(parts, Result::proposed);

@@ -22,18 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Undecided transactions that are to be decided together.
- *
- * @param nextCursor where to go on if there are more
+ * @param nextCursor the cursor from which to continue if there are more
  */
 record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String nextCursor) {
 
   private static final int PAGE = 1_000;
 
   /**
-   * So many of a kind.
-   *
-   * @param topic where their messages go; one of the system's for transactions of several messages
-   * @param oldestAt when the oldest half message came
+   * The number of transactions with the same producer group, topic and state.
+   * @param topic the destination of their messages; a system topic for multi-message transactions
+   * @param oldestAt when the oldest half message arrived
    */
   record Kind(
       String producerGroup,
@@ -44,11 +42,10 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
       Instant newestAt) {}
 
   /**
-   * All that a filter finds; without a state, those that are parked or proposed.
-   *
-   * @param proposed only those that somebody proposed to decide so
-   * @param most how many at the most
-   * @param late when to stop all the same
+   * Finds the undecided transactions that match a filter. If the filter has no state, finds parked transactions, and also held ones when looking for proposals.
+   * @param proposed selects only transactions for which this decision has been proposed
+   * @param most the maximum number of transactions
+   * @param late returns true when the search must stop early
    */
   static FoundTransactions matching(
       TransactionDesk desk,
@@ -58,7 +55,8 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
       int most,
       BooleanSupplier late) {
     Predicate<TransactionEntry> wanted = proposed.map(it -> proposedTo(desk, it)).orElse(_ -> true);
-    // About others producers are still asked; what was proposed is somebody's choice already.
+    // Held transactions still get check-backs, so by default they count only if an operator
+    // proposed a decision.
     Set<State> usual =
         proposed.isPresent() ? Set.of(State.PARKED, State.HELD) : Set.of(State.PARKED);
     Set<State> states = filter.states().isEmpty() ? usual : filter.states();
@@ -85,7 +83,9 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
     return entry -> handles.contains(entry.handle());
   }
 
-  /** Those of the handles that are undecided now. */
+  /**
+   * Returns the currently undecided transactions among the given handles.
+   */
   static FoundTransactions named(TransactionDesk desk, Collection<String> handles) {
     List<TransactionEntry> found = new ArrayList<>();
     for (String handle : handles) {
@@ -101,7 +101,9 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
     return entries.stream().map(TransactionEntry::handle).toList();
   }
 
-  /** How many there are of each producer group, topic and state; the most first. */
+  /**
+   * Returns the counts by producer group, topic and state, largest first.
+   */
   List<Kind> kinds() {
     return entries.stream()
         .collect(

@@ -13,10 +13,14 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** One decision after the other, each by itself: what cannot be done keeps nothing else back. */
+/**
+ * Applies decisions one at a time and independently: a rejected decision does not block the others.
+ */
 final class ManyDecisions {
 
-  /** What is wrong with the store is wrong for all that follow. */
+  /**
+   * Errors of the store or the server, which would also affect all remaining decisions.
+   */
   private static final Set<ErrorCode> ABOUT_ALL =
       Set.of(
           ErrorCode.STORE_UNAVAILABLE,
@@ -36,12 +40,13 @@ final class ManyDecisions {
     this.left = new ArrayDeque<>(handles);
   }
 
-  /** A transaction about which nothing was done, and why. */
+  /**
+   * A transaction that was left unchanged, and the reason.
+   */
   record Refusal(String handle, String code, String detail) {}
 
   /**
-   * Decides until all are done or it is late. Where the store fails, the rest is left: a decision
-   * without an answer may be repeated.
+   * Decides until all transactions are done or the time has expired. If the store fails, the remaining transactions are left for a retry; a decision with an unknown outcome can safely be repeated.
    */
   void run(Function<String, TransactionOutcome> decision, BooleanSupplier late) {
     int all = left.size();

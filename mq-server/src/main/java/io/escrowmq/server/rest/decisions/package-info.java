@@ -1,6 +1,5 @@
 /**
- * Decisions by hand about several transactions together: first in numbers, then about exactly
- * those. Start at {@link io.escrowmq.server.rest.decisions.DecisionsController}.
+ * Manual decisions on several transactions at once: first a preview with counts, then a decision on exactly the previewed transactions. Start at {@link io.escrowmq.server.rest.decisions.DecisionsController}.
  */
 @NullMarked
 package io.escrowmq.server.rest.decisions;

@@ -19,7 +19,9 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Sessions of devices. A client id may have any character, so it is a parameter, not a path. */
+/**
+ * The sessions of devices. A client id may contain any character, so it is a query parameter and not part of the path.
+ */
 @RestController
 @Needs(Role.LOOK)
 @AnsweredBy(AnsweredBy.Who.FIRST_BROKER)
@@ -29,12 +31,11 @@ record DeviceController(Doors doors) {
   private static final int DEFAULT_LIMIT = 100;
 
   /**
-   * Which sessions are wanted.
-   *
-   * @param clientId what their client id begins with
-   * @param connected absent for those with and without a connection
-   * @param limit most sessions of an answer, 1 to 1000; 100 if absent
-   * @param cursor what the previous answer gave
+   * The filter for sessions.
+   * @param clientId a prefix of the client id
+   * @param connected absent for both connected and disconnected sessions
+   * @param limit the maximum number of sessions in a response, 1 to 1000; 100 if absent
+   * @param cursor the cursor from the previous response
    */
   record Question(
       @Nullable String clientId,
@@ -43,17 +44,15 @@ record DeviceController(Doors doors) {
       @Nullable String cursor) {}
 
   /**
-   * Some sessions, by user and client id.
-   *
-   * @param nextCursor where to go on; absent at the end
+   * A page of sessions, sorted by user and client id.
+   * @param nextCursor the cursor of the next page; absent on the last page
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Devices(List<DeviceView> devices, @Nullable String nextCursor) {}
 
   /**
-   * One session.
-   *
-   * @param user absent where nobody logs in
+   * Identifies one session.
+   * @param user absent if the server does not authenticate users
    */
   record Named(@Nullable String clientId, @Nullable String user) {
 
@@ -79,7 +78,9 @@ record DeviceController(Doors doors) {
     }
   }
 
-  /** Sessions of MQTT clients, connected or away. */
+  /**
+   * Lists the sessions of MQTT clients, connected or not.
+   */
   @GetMapping
   Devices list(Question question) {
     DeviceDesk desk = desk();
@@ -96,7 +97,9 @@ record DeviceController(Doors doors) {
         page.cursor().orElse(null));
   }
 
-  /** One session. */
+  /**
+   * Returns one session.
+   */
   @GetMapping("/session")
   DeviceView show(Named named) {
     DeviceDesk desk = desk();
@@ -105,7 +108,7 @@ record DeviceController(Doors doors) {
   }
 
   /**
-   * Closes a session's connection, sends its will, and forgets its filters and what waits for it.
+   * Ends a session: closes its connection, sends its will, and discards its filters and pending messages.
    */
   @Needs(Role.OPERATE)
   @DeleteMapping("/session")

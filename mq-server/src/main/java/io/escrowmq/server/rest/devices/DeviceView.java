@@ -9,14 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The session of a device.
- *
- * @param user absent where nobody logs in
- * @param address from which it connected last
- * @param since when it connected or left
- * @param expirySeconds for how long it outlives its connection
- * @param unacknowledged messages that it was sent and has not acknowledged
- * @param behind messages of its topics that it has not come to: at most so many wait for it
- * @param missed messages of its topics that were deleted before it came to them, in the last day
+ * @param user absent if the server does not authenticate users
+ * @param address the address from which the device last connected
+ * @param since when the device connected or disconnected
+ * @param expirySeconds how long the session outlives its connection
+ * @param unacknowledged the number of messages that were sent to the device and are not acknowledged
+ * @param behind the number of unread messages in the session's topics, which is an upper bound of its pending messages
+ * @param missed the number of messages in the session's topics that were deleted unread during the last day
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record DeviceView(
@@ -33,8 +32,7 @@ record DeviceView(
 
   /**
    * A subscription.
-   *
-   * @param qos the highest with which it gets messages
+   * @param qos the maximum QoS with which the device receives messages
    */
   record DeviceFilter(String filter, int qos) {}
 

@@ -1,6 +1,5 @@
 /**
- * The routes by which operators see and end the sessions of devices. Start with {@link
- * io.escrowmq.server.rest.devices.DeviceController}.
+ * The routes with which operators view and end the sessions of devices. Start with {@link io.escrowmq.server.rest.devices.DeviceController}.
  */
 @NullMarked
 package io.escrowmq.server.rest.devices;

@@ -6,8 +6,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
 /**
- * Where health and metrics are: below {@code /actuator} on the port of the REST API, unless {@code
- * management.endpoints.web.base-path} and {@code management.server.port} put them elsewhere.
+ * Locates the health and metrics endpoints. They are under {@code /actuator} on the REST API's port, unless {@code management.endpoints.web.base-path} or {@code management.server.port} moves them.
  */
 @Component
 final class ActuatorPaths {
@@ -26,7 +25,9 @@ final class ActuatorPaths {
     this.base = base.endsWith("/") ? base.substring(0, base.length() - 1) : base;
   }
 
-  /** The path of a request as it would be in the usual place. */
+  /**
+   * Returns the path that the request would have if the endpoints were in their default location.
+   */
   String usual(HttpServletRequest request) {
     String path = request.getServletPath();
     boolean apart = addresses.isManagement(request.getLocalPort());
@@ -36,7 +37,9 @@ final class ActuatorPaths {
     return apart ? USUAL + path : path;
   }
 
-  /** Whether a path is this place or below it. */
+  /**
+   * Whether the path equals the prefix or lies below it.
+   */
   static boolean isIn(String place, String path) {
     return path.equals(place) || path.startsWith(place + "/");
   }

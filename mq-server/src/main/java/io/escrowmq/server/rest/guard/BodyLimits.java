@@ -20,24 +20,29 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Refuses bodies that no request of this API needs: at once where their length is said, else when
- * they reach it; and those that take too long to arrive.
+ * Rejects request bodies that are larger than any request of this API needs: immediately if the length is declared, otherwise when the limit is exceeded. Also rejects bodies that take too long to arrive.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 4)
 final class BodyLimits extends OncePerRequestFilter {
 
-  /** For everything but a message. */
+  /**
+   * The limit for all requests that do not carry a message.
+   */
   static final long MOST_BYTES = 1 << 20;
 
-  /** 4 MiB of text of which JSON escapes every character, and 1 MiB beside it. */
+  /**
+   * Enough for 4 MiB of text in which JSON escapes every character, plus 1 MiB for the rest of the request.
+   */
   static final long MOST_BYTES_OF_MESSAGE = 25L << 20;
 
   private static final Pattern MESSAGE = Pattern.compile("/api/v1/(transactions/[^/]+/)?messages");
 
   private static final long HEAP_PART = 16;
 
-  /** From the end of the headers to the end of the body. */
+  /**
+   * The time allowed from the end of the headers to the end of the body.
+   */
   private static final Duration LONGEST = Duration.ofSeconds(60);
 
   private final BodyMemory memory = new BodyMemory(Runtime.getRuntime().maxMemory() / HEAP_PART);
@@ -56,7 +61,7 @@ final class BodyLimits extends OncePerRequestFilter {
     try {
       chain.doFilter(limited, response);
     } catch (ApiException e) {
-      // From a filter that read the body; what a controller reads is answered there.
+      // Thrown by a filter. Exceptions from controllers are rendered by the exception handler.
       e.write(response);
     } finally {
       limited.done();
@@ -68,7 +73,7 @@ final class BodyLimits extends OncePerRequestFilter {
         HttpStatus.CONTENT_TOO_LARGE,
         "TOO_LONG",
         "The request's body is longer than the " + most + " bytes that are allowed here",
-        "Send less at once; docs/operating/limits.md says how much.");
+        "Send less in one request; docs/operating/limits.md lists the limits.");
   }
 
   private static ApiException tooSlow() {
@@ -79,7 +84,9 @@ final class BodyLimits extends OncePerRequestFilter {
         "Repeat the request, over a faster connection or with less in it.");
   }
 
-  /** A request whose body is counted while it is read. */
+  /**
+   * A request whose body is counted as it is read.
+   */
   private static final class Limited extends HttpServletRequestWrapper {
 
     private final long most;
@@ -109,7 +116,9 @@ final class BodyLimits extends OncePerRequestFilter {
     }
   }
 
-  /** Takes memory in steps, so that small bodies cost nothing. */
+  /**
+   * Counts the bytes read, and reserves memory in steps so that small bodies reserve none.
+   */
   private static final class Counted extends ServletInputStream {
 
     private static final long STEP_BYTES = 64 * 1024;

@@ -5,8 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.http.HttpStatus;
 
 /**
- * Bytes of the bodies that are being read, of all requests together. A body needs several times its
- * length until it is understood, so all may have a small part of the memory. Thread-safe.
+ * Limits the total bytes of all request bodies that are being read. Parsing a body needs several times its length, so all bodies together get only a small part of the heap. Thread-safe.
  */
 final class BodyMemory {
 
@@ -18,9 +17,8 @@ final class BodyMemory {
   }
 
   /**
-   * Takes so much more; the first who takes anything always may.
-   *
-   * @throws ApiException if too much is being read already
+   * Reserves more bytes. The reservation always succeeds if nothing else is reserved.
+   * @throws ApiException if too many bytes are already reserved
    */
   void take(long bytes) {
     long now = taken.addAndGet(bytes);

@@ -16,17 +16,18 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HTTP/1.1 whose requests have to come to an end. The server below limits the time between two
- * pieces of a request only, so a sender of a byte now and then would keep his connection for ever.
- * This closes connections whose headers take too long, and those that still send the body of a
- * request that was answered. For bodies that are being read see {@link BodyLimits}.
+ * HTTP/1.1 with deadlines for requests. Tomcat only limits the time between two reads, so a client that sends an occasional byte could keep its connection forever. This class closes connections whose headers take too long, and connections that are still sending the body of a request that already has its response. For bodies that are being read, see {@link BodyLimits}.
  */
 public final class HurriedProtocol extends Http11NioProtocol {
 
-  /** From a request's first byte to the end of its headers. */
+  /**
+   * The time allowed from a request's first byte to the end of its headers.
+   */
   static final Duration HEADERS = Duration.ofSeconds(30);
 
-  /** For what is left of a body once the answer is sent. */
+  /**
+   * The time allowed for the rest of a body after the response is sent.
+   */
   private static final Duration REST_OF_BODY = Duration.ofSeconds(10);
 
   private static final long PERIOD_MS = 2_000;
@@ -36,7 +37,9 @@ public final class HurriedProtocol extends Http11NioProtocol {
   private final Set<Watched> open = ConcurrentHashMap.newKeySet();
   private @Nullable ScheduledFuture<?> looking;
 
-  /** Made by the server, by this class's name. */
+  /**
+   * Called by Tomcat, which instantiates this class by name.
+   */
   public HurriedProtocol() {
     this(TimeSource.system());
   }
@@ -71,15 +74,21 @@ public final class HurriedProtocol extends Http11NioProtocol {
     open.forEach(request -> request.closeIfLate(now));
   }
 
-  /** The requests of one connection, one after the other. */
+  /**
+   * Processes the requests of one connection in sequence, and tracks their deadlines.
+   */
   private final class Watched extends Http11Processor {
 
     private volatile @Nullable SocketWrapperBase<?> connection;
 
-    /** Nobody works on the request: it is not complete yet. */
+    /**
+     * Whether the request is incomplete, so that no thread is processing it.
+     */
     private volatile boolean waits;
 
-    /** Of the thread that looks; 0 while no rest of a body is coming. */
+    /**
+     * When the wait for the rest of a body began, or 0 if there is no such wait. Used only by the checking thread.
+     */
     private long endsSinceNanos;
 
     Watched() {

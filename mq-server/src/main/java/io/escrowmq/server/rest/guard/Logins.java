@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * Log-ins at the REST API: refused ones are counted, told in the log, a line a minute at most, and
- * slowed down. Thread-safe.
+ * Tracks logins at the REST API. Failed logins are counted, logged at most once a minute, and throttled. Thread-safe.
  */
 @Component
 final class Logins {
@@ -36,11 +35,11 @@ final class Logins {
 
   Logins(PrometheusRegistry registry) {
     registry.register(
-        counter("escrowmq_rest_logins_refused", "Log-ins with a wrong name or secret.", refused));
+        counter("escrowmq_rest_logins_refused", "Logins with a wrong name or secret.", refused));
     registry.register(
         counter(
             "escrowmq_rest_logins_delayed",
-            "Log-ins that were told to wait, after too many wrong ones.",
+            "Logins that were throttled after too many failed attempts.",
             delayed));
   }
 
@@ -54,8 +53,7 @@ final class Logins {
   }
 
   /**
-   * How long the caller has to wait before it may try; zero if it need not. Also who has the right
-   * secret waits: else an answer at once would say that a guess was right.
+   * Returns how long the caller must wait before the next attempt, or zero. A caller with the correct secret must also wait, because an immediate response would reveal that a guess was right.
    */
   Duration pause(HttpServletRequest request, BasicLogin login) {
     String user = login.name();
@@ -66,7 +64,9 @@ final class Logins {
     return pause;
   }
 
-  /** Remembers how a try ended. A request without a name is none. */
+  /**
+   * Records the result of an attempt. A request without a user name is not an attempt.
+   */
   void tried(HttpServletRequest request, BasicLogin login, boolean accepted) {
     String user = login.name();
     if (user.isEmpty()) {

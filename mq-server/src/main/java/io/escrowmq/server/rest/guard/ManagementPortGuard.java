@@ -12,8 +12,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Health and metrics on a port of their own ({@code management.server.port}) have a context of
- * their own, which does not see the filters of the REST API: this puts the guard there too.
+ * Installs the REST API's guards on the separate port for health and metrics ({@code management.server.port}). That port has its own application context, which does not see the REST API's filters.
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 @Conditional(ManagementPortGuard.BelowTheApi.class)
@@ -38,7 +37,9 @@ class ManagementPortGuard {
     return registration;
   }
 
-  /** False in the context of the REST API itself, which finds this class among its own. */
+  /**
+   * Matches only in the child context. The REST API's own context also finds this class by component scan, and must skip it.
+   */
   static final class BelowTheApi implements Condition {
 
     @Override

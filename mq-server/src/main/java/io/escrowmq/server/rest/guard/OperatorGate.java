@@ -14,8 +14,7 @@ import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
- * Keeps from what is not {@link ForApplications} whoever lacks the role that it {@link Needs},
- * before it is read.
+ * Rejects callers that lack the role which a route requires through {@link Needs}, before the request's body is read. Controllers marked {@link ForApplications} are exempt.
  */
 @Component
 record OperatorGate(Doors doors) implements HandlerInterceptor, WebMvcConfigurer {

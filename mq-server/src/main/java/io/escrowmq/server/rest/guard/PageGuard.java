@@ -25,7 +25,9 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Refuses what a page of somebody else's makes a browser ask, see {@link PageRules}. */
+/**
+ * Rejects requests that a page of another site makes a browser send. See {@link PageRules}.
+ */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 3)
 final class PageGuard extends OncePerRequestFilter {
@@ -49,7 +51,9 @@ final class PageGuard extends OncePerRequestFilter {
             settings.security().enabled());
   }
 
-  /** Asks for them only once: that may take seconds. */
+  /**
+   * Looks up the machine's host names. Called only once, because the lookup may take seconds.
+   */
   private static Set<String> namesOfMachine() {
     try {
       InetAddress machine = InetAddress.getLocalHost();
@@ -85,7 +89,9 @@ final class PageGuard extends OncePerRequestFilter {
       return request.getMethod();
     }
 
-    /** With HTTP/2 there may be no such header. */
+    /**
+     * With HTTP/2, the Host header may be absent.
+     */
     @Override
     public String host() {
       String header = request.getHeader(HttpHeaders.HOST);

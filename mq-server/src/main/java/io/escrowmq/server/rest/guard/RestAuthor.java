@@ -15,8 +15,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Whoever sends a request is the author of what it changes, for the audit log: the user where one
- * is asked for, else the name that the request gives.
+ * Makes the sender of a request the author of its changes in the audit log: the authenticated user if there is one, otherwise the name that the request gives.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 11)
@@ -40,7 +39,9 @@ final class RestAuthor extends OncePerRequestFilter {
     }
   }
 
-  /** Asked when a record is written: by then the request has been read. */
+  /**
+   * Evaluated when an audit record is written, at which point the request has been read.
+   */
   private record Sender(HttpServletRequest request) implements Author {
 
     @Override

@@ -25,9 +25,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Asks who uses the REST API where the broker asks its clients: the same users, by {@link
- * RestLogin}. What a user may do there is asked by {@link OperatorGate} and {@link Doors}; metrics
- * are for whoever may look at the cluster; health, without its details, is for everybody.
+ * Authenticates REST requests if the broker authenticates its clients, with the same users, through {@link RestLogin}. {@link OperatorGate} and {@link Doors} check the permissions. Metrics require permission to view the cluster; health, without its details, is public.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 10)
@@ -74,11 +72,11 @@ final class RestGuard extends OncePerRequestFilter {
       throw new ApiException(
           HttpStatus.SERVICE_UNAVAILABLE,
           "NOT_SERVING",
-          "The server is not ready, and cannot know you yet",
-          "Ask again when it is.");
+          "The server is not ready, and cannot authenticate requests yet",
+          "Try again when it is ready.");
     }
     if (path.equals(SessionController.PATH) && request.getMethod().equals("POST")) {
-      return request; // the log-in itself
+      return request; // the login request itself
     }
     HttpServletRequest known = login.known(request, response, running.door().authority());
     if (ActuatorPaths.isIn(ActuatorPaths.USUAL, path)) {

@@ -21,26 +21,26 @@ import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
 /**
- * Finds out who sends a request: by name and secret (HTTP Basic), or by the cookie of a session.
- * What a request by cookie changes, it has to confirm by a header that pages of other sites cannot
- * send.
+ * Authenticates a request by name and secret (HTTP Basic) or by a session cookie. A request that uses the cookie and changes something must also carry a CSRF header, which pages of other sites cannot send.
  */
 @Component
 record RestLogin(Logins logins, Sessions sessions) {
 
-  /** Where the session is left that a request belongs to. */
+  /**
+   * The request attribute with the request's session.
+   */
   static final String SESSION = "io.escrowmq.session";
 
-  /** The header that confirms a change. */
+  /**
+   * The header with the CSRF token.
+   */
   static final String CSRF = "X-CSRF-Token";
 
   private static final Set<String> HARMLESS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
 
   /**
-   * The request with its user in it.
-   *
-   * @throws ApiException if it says nobody's name, or a wrong one; headers that belong to the
-   *     refusal are in the response
+   * Returns the request with its authenticated user.
+   * @throws ApiException if the credentials are missing or wrong; the headers for the rejection are already set on the response
    */
   HttpServletRequest known(
       HttpServletRequest request, HttpServletResponse response, Authority authority) {
@@ -53,7 +53,7 @@ record RestLogin(Logins logins, Sessions sessions) {
         sessions
             .use(id.get(), authority)
             .orElseThrow(() -> {
-              // Not "Basic": a browser would ask for a name and a secret by itself.
+              // Not "Basic", which would make a browser show its own login dialog.
               response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Session realm=\"EscrowMQ\"");
               return new ApiException(
                   HttpStatus.UNAUTHORIZED,
@@ -68,9 +68,8 @@ record RestLogin(Logins logins, Sessions sessions) {
   }
 
   /**
-   * The user of this name, if the secret is right and not tried too often.
-   *
-   * @throws ApiException if not; headers that belong to the refusal are in the response
+   * Returns the user if the secret is correct and there were not too many failed attempts.
+   * @throws ApiException otherwise; the headers for the rejection are already set on the response
    */
   Principal user(
       BasicLogin login,
@@ -94,12 +93,14 @@ record RestLogin(Logins logins, Sessions sessions) {
       return new ApiException(
           HttpStatus.UNAUTHORIZED,
           "NOT_AUTHENTICATED",
-          "This server asks who its users are: the name or the secret is missing or wrong",
+          "This server requires authentication: the name or the secret is missing or wrong",
           "Send HTTP Basic authentication (command line: MQ_USER and MQ_SECRET).");
     });
   }
 
-  /** A page's own requests must not make the browser ask for a name and a secret. */
+  /**
+   * Returns the authentication challenge. Requests from a page's scripts must not trigger the browser's login dialog.
+   */
   private static String challenge(HttpServletRequest request) {
     String mode = request.getHeader("Sec-Fetch-Mode");
     boolean ofPage =
@@ -115,7 +116,7 @@ record RestLogin(Logins logins, Sessions sessions) {
       throw new ApiException(
           HttpStatus.FORBIDDEN,
           "NOT_CONFIRMED",
-          "A request by cookie that changes something needs the header " + CSRF,
+          "A request that uses the session cookie and changes something needs the header " + CSRF,
           "Send the member 'csrf' of GET " + SessionController.PATH + " in it.");
     }
   }
@@ -131,7 +132,9 @@ record RestLogin(Logins logins, Sessions sessions) {
     return request;
   }
 
-  /** The request as if it had said name and secret: so it can be passed on to another server. */
+  /**
+   * Presents the request as if it used Basic authentication, so that it can be forwarded to another server.
+   */
   private static final class ByName extends HttpServletRequestWrapper {
 
     private final String authorization;

@@ -32,7 +32,9 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Logging in and out, for browsers, and who the caller is. */
+/**
+ * Login and logout for browsers, and information about the caller.
+ */
 @RestController
 @ForApplications
 @AnsweredBy(AnsweredBy.Who.THIS_SERVER)
@@ -42,10 +44,14 @@ record SessionController(
 
   static final String PATH = "/api/v1/session";
 
-  /** Somebody's name and secret. */
+  /**
+   * A user's name and secret.
+   */
   record LoginWish(@Nullable String user, @Nullable String secret) {
 
-    /** Without the secret. */
+    /**
+     * Omits the secret.
+     */
     @Override
     public String toString() {
       return "LoginWish[" + user + "]";
@@ -53,13 +59,11 @@ record SessionController(
   }
 
   /**
-   * Who the caller is and what it may do.
-   *
-   * @param user absent where nobody is asked
-   * @param asked whether this server asks who its users are
-   * @param csrf what changes by this session need in the header {@code X-CSRF-Token}; absent
-   *     without a session
-   * @param command how the command line client is called on the server's machine
+   * The caller's identity and roles.
+   * @param user absent if the server does not authenticate users
+   * @param asked whether this server authenticates users
+   * @param csrf the token that this session's changing requests need in the header {@code X-CSRF-Token}; absent without a session
+   * @param command the name of the command line client on the server's machine
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record SessionView(
@@ -72,7 +76,9 @@ record SessionController(
       String version,
       String command) {}
 
-  /** Logs in: what follows is known by a cookie. */
+  /**
+   * Logs in. Subsequent requests are authenticated by a cookie.
+   */
   @PostMapping
   SessionView logIn(
       @RequestBody LoginWish wish, HttpServletRequest request, HttpServletResponse response) {
@@ -84,7 +90,7 @@ record SessionController(
     String secret = wish.secret();
     if (name == null || name.isBlank() || secret == null) {
       throw ApiException.invalid(
-          "A log-in needs a name and a secret", "Send {\"user\":\"ann\",\"secret\":\"...\"}.");
+          "A login needs a name and a secret", "Send {\"user\":\"ann\",\"secret\":\"...\"}.");
     }
     Principal user =
         login.user(
@@ -98,7 +104,9 @@ record SessionController(
     return view(running, user, opened.session().csrf());
   }
 
-  /** Who the caller is and what it may do. */
+  /**
+   * Returns the caller's identity and roles.
+   */
   @GetMapping
   SessionView session(HttpServletRequest request) {
     Principal user =

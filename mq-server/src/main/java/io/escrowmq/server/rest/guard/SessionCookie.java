@@ -8,8 +8,7 @@ import org.springframework.http.ResponseCookie;
 import org.springframework.web.util.WebUtils;
 
 /**
- * The cookie by which a browser shows its session: not for scripts, not for requests that pages of
- * other sites cause.
+ * The cookie that identifies a browser's session. It is hidden from scripts and is not sent with cross-site requests.
  */
 final class SessionCookie {
 
@@ -17,17 +16,23 @@ final class SessionCookie {
 
   private SessionCookie() {}
 
-  /** The id that a request shows; empty if it shows none. */
+  /**
+   * Returns the session id of a request; empty if there is none.
+   */
   static Optional<String> of(HttpServletRequest request) {
     return Optional.ofNullable(WebUtils.getCookie(request, NAME)).map(Cookie::getValue);
   }
 
-  /** For the answer to a log-in. */
+  /**
+   * Returns the Set-Cookie value for the response to a login.
+   */
   static String set(HttpServletRequest request, String id) {
     return with(request, id).build().toString();
   }
 
-  /** For the answer to a log-out. */
+  /**
+   * Returns the Set-Cookie value for the response to a logout.
+   */
   static String removed(HttpServletRequest request) {
     return with(request, "").maxAge(Duration.ZERO).build().toString();
   }

@@ -11,8 +11,7 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.stereotype.Component;
 
 /**
- * Has the web server speak {@link HurriedProtocol}, and gives it folders of its own where the
- * temporary directory cannot be written.
+ * Configures the web server to use {@link HurriedProtocol}, and gives the server its own directories if the temporary directory is not writable.
  */
 @Component
 record WebServerSetup(EscrowSettings settings)

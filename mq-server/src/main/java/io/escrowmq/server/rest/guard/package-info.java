@@ -1,7 +1,5 @@
 /**
- * What a request passes before a controller sees it: limits on its size and time, the check of its
- * host and page, the log-in, and the role that its route needs. Start at {@link
- * io.escrowmq.server.rest.guard.RestGuard}.
+ * The checks that a request passes before it reaches a controller: size and time limits, the check of its host and origin, authentication, and the role that its route requires. Start at {@link io.escrowmq.server.rest.guard.RestGuard}.
  */
 @NullMarked
 package io.escrowmq.server.rest.guard;

@@ -30,33 +30,35 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Messages that groups gave up: how many, which, and of what they died. */
+/**
+ * Shows the dead letters of consumer groups: their counts, their contents and the reasons for their failure.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/dead-letters")
 record DeadLetterController(Doors doors) {
 
   /**
-   * Which groups are wanted.
-   *
-   * @param search part of the name
+   * The filter for groups.
+   * @param search a substring of the group's name
    */
   record GroupQuestion(@Nullable String search, @Nullable Integer limit, @Nullable String cursor) {}
 
   /** A group that has dead letters. */
   record GroupLetters(String group, long messages, Instant newestAt) {}
 
-  /** Groups in name order. */
+  /**
+   * A page of groups, sorted by name.
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record GroupList(List<GroupLetters> groups, @Nullable String nextCursor) {}
 
   /**
-   * Which letters are wanted.
-   *
-   * @param topic that they were first sent to
-   * @param search part of unique id, keys, tag or plain body
-   * @param from first time of death, ISO-8601 or milliseconds since the epoch
-   * @param to last time of death
+   * The filter for dead letters.
+   * @param topic the original topic
+   * @param search a substring of the unique id, keys, tag or uncompressed body
+   * @param from the earliest time of dead-lettering, in ISO-8601 or milliseconds since the epoch
+   * @param to the latest time of dead-lettering
    */
   record Question(
       @Nullable String topic,
@@ -76,11 +78,10 @@ record DeadLetterController(Doors doors) {
   }
 
   /**
-   * Letters, newest first.
-   *
-   * @param total how many the group has, whatever is asked for
-   * @param scanned how many were looked at for this answer
-   * @param complete false if there may be more: go on with {@code nextCursor}
+   * A page of dead letters, newest first.
+   * @param total the number of the group's dead letters, regardless of the filter
+   * @param scanned the number of dead letters that were scanned for this response
+   * @param complete false if there may be more; continue with {@code nextCursor}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Letters(
@@ -91,9 +92,8 @@ record DeadLetterController(Doors doors) {
       @Nullable String nextCursor) {}
 
   /**
-   * Letters that have topic and reason in common.
-   *
-   * @param reason absent if the server does not know it
+   * Dead letters with the same original topic and reason.
+   * @param reason absent if the server does not know the reason
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Cause(
@@ -103,11 +103,15 @@ record DeadLetterController(Doors doors) {
       Instant oldestAt,
       Instant newestAt) {}
 
-  /** Causes, the most frequent first; of the newest letters if it is not complete. */
+  /**
+   * The causes of dead letters, most frequent first. An incomplete result covers only the newest dead letters.
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Causes(List<Cause> reasons, long scanned, boolean complete, @Nullable String nextCursor) {}
 
-  /** Groups that have dead letters, in name order. */
+  /**
+   * Lists the groups that have dead letters, sorted by name.
+   */
   @GetMapping
   GroupList groups(GroupQuestion question) {
     BrokerServices door = doors.current();
@@ -151,10 +155,8 @@ record DeadLetterController(Doors doors) {
   }
 
   /**
-   * Dead letters of a group, newest first. Looking through many takes several requests: an answer
-   * may have none and not be the last.
-   *
-   * @param group that failed at them
+   * Lists the dead letters of a group, newest first. A long search takes several requests, so a page may be empty without being the last.
+   * @param group the consumer group
    */
   @GetMapping("/{group}")
   Letters list(@PathVariable String group, Question question) {
@@ -172,7 +174,9 @@ record DeadLetterController(Doors doors) {
         page.next().map(Spot::text).orElse(null));
   }
 
-  /** The first page begins with letters that are named by their whole key. */
+  /**
+   * Reads one page. The first page begins with the dead letters whose key equals the search text.
+   */
   private static NewestFirst.Page<LetterView> page(
       OffsetServices offsets, List<QueueId> queues, Question question) {
     LetterFilter filter = question.filter();
@@ -215,10 +219,14 @@ record DeadLetterController(Doors doors) {
         .toList();
   }
 
-  /** What letters have in common. */
+  /**
+   * The original topic and the reason, by which dead letters are grouped.
+   */
   private record CauseKey(String topic, @Nullable DeathReason reason) {}
 
-  /** A letter of which only this is of interest. */
+  /**
+   * The cause and the time of one dead letter.
+   */
   private record Death(CauseKey cause, long atMs) {
 
     static Death of(Message letter) {
@@ -230,9 +238,8 @@ record DeadLetterController(Doors doors) {
   }
 
   /**
-   * Of what a group's messages died: how many have topic and reason in common.
-   *
-   * @param group that failed at them
+   * Counts a group's dead letters by original topic and reason.
+   * @param group the consumer group
    */
   @GetMapping("/{group}/reasons")
   Causes reasons(@PathVariable String group, Question question) {
@@ -253,7 +260,9 @@ record DeadLetterController(Doors doors) {
         causes, page.scanned(), page.next().isEmpty(), page.next().map(Spot::text).orElse(null));
   }
 
-  /** Of letters that come newest first. */
+  /**
+   * Summarizes dead letters, which must be ordered newest first.
+   */
   private static Cause cause(CauseKey key, List<Death> deaths) {
     return new Cause(
         key.topic(),

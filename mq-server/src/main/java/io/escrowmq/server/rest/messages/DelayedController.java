@@ -20,14 +20,14 @@ import org.springframework.web.bind.annotation.RestController;
 record DelayedController(Doors doors) {
 
   /**
-   * Which are wanted.
-   *
-   * @param topic absent for all but retry topics, whose messages are on their way to another
-   *     attempt
+   * The filter for delayed messages.
+   * @param topic absent for all topics except retry topics, whose messages wait for redelivery
    */
   record Question(@Nullable String topic, @Nullable Integer limit, @Nullable String cursor) {}
 
-  /** A message that waits. */
+  /**
+   * A delayed message.
+   */
   record DelayedView(
       String topic, String uniqueId, List<String> keys, Instant heldAt, Instant dueAt) {
 
@@ -42,11 +42,10 @@ record DelayedController(Doors doors) {
   }
 
   /**
-   * An answer, soonest first.
-   *
-   * @param total how many wait in all
-   * @param scanned how many were looked at for this answer
-   * @param complete false if there are more: go on with {@code nextCursor}
+   * A page of delayed messages, soonest first.
+   * @param total the total number of delayed messages
+   * @param scanned the number of messages that were scanned for this response
+   * @param complete false if there are more; continue with {@code nextCursor}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Delayed(
@@ -56,7 +55,9 @@ record DelayedController(Doors doors) {
       boolean complete,
       @Nullable String nextCursor) {}
 
-  /** Messages that wait for their delivery time, soonest first. */
+  /**
+   * Lists the messages that wait for their delivery time, soonest first.
+   */
   @GetMapping
   Delayed list(Question question) {
     MessageDesk.DelayedPage page =

@@ -6,10 +6,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which dead letters are meant.
- *
- * @param topic that they were first sent to; absent for all
- * @param search part of unique id, keys, tag or plain body, letter case ignored; absent for all
+ * Selects dead letters.
+ * @param topic the original topic; null for all
+ * @param search a case-insensitive substring of the unique id, keys, tag or uncompressed body; null for all
  */
 record LetterFilter(@Nullable String topic, @Nullable String search) implements Predicate<Message> {
 
@@ -28,7 +27,9 @@ record LetterFilter(@Nullable String topic, @Nullable String search) implements 
         && (search == null || new SearchText(search).isInKeysOrBody(letter));
   }
 
-  /** The topic that the letter was first sent to; its own if it does not say. */
+  /**
+   * Returns the original topic of the dead letter, or its current topic if the original is not recorded.
+   */
   static String origin(Message letter) {
     return MessageOrigin.of(letter).orElseGet(letter::topic);
   }

@@ -8,19 +8,25 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Where groups have their dead letters. */
+/**
+ * Finds the queues that hold the dead letters of a group.
+ */
 final class LetterQueues {
 
   private LetterQueues() {}
 
-  /** The queues of a dead-letter topic. */
+  /**
+   * Returns the queues of a dead-letter topic.
+   */
   static List<QueueId> of(TopicConfig letters) {
     return IntStream.range(0, Math.max(letters.readQueues(), letters.writeQueues()))
         .mapToObj(number -> new QueueId(letters.name(), number))
         .toList();
   }
 
-  /** Those of a group; none if it never had letters, refused if there is no such group. */
+  /**
+   * Returns the dead-letter queues of a group; none if the group never had dead letters. Rejects the request if the group does not exist.
+   */
   static List<QueueId> of(BrokerServices door, String group) {
     return door.topics()
         .configured(TopicNames.deadLetterOf(group))

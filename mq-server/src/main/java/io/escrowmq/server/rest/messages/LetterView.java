@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A dead letter.
- *
- * @param topic that the message was first sent to
- * @param attempts how often the group failed at it
- * @param reason absent if the server does not know it
- * @param resentAt when it was last sent again; absent if it never was
- * @param resentBy who did that
+ * @param topic the original topic
+ * @param attempts the number of the group's failed attempts
+ * @param reason absent if the server does not know the reason
+ * @param resentAt when the message was last resent; absent if it never was
+ * @param resentBy the operator who resent it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record LetterView(

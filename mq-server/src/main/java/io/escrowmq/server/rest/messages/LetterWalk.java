@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** Finds letters in the order of their death, some at a time. Not thread-safe. Blocks. */
+/**
+ * Scans dead letters in batches, queue by queue, in the order in which they were stored. Not thread-safe. Blocks.
+ */
 final class LetterWalk {
 
   private static final int MOST_AT_ONCE = 1_000;
@@ -23,10 +25,8 @@ final class LetterWalk {
   private ResendPlace place;
 
   /**
-   * A walk.
-   *
-   * @param reads true if the letters' topics are of interest; without a filter their offsets are
-   *     known without reading them
+   * Creates a scanner.
+   * @param reads true if the original topics are needed; otherwise, without a filter, the offsets are computed without reading the messages
    */
   LetterWalk(
       OffsetServices offsets,
@@ -44,18 +44,21 @@ final class LetterWalk {
   }
 
   /**
-   * Wanted letters of one queue that lie near each other; may be none.
-   *
-   * @param topics that they were first sent to, if they were read
+   * The matching dead letters of one range of a queue, possibly none.
+   * @param topics the original topics, if the messages were read
    */
   record Some(QueueId queue, List<Long> offsets, Set<String> topics) {}
 
-  /** Where the next ones begin. */
+  /**
+   * Returns the position at which the next batch begins.
+   */
   ResendPlace place() {
     return place;
   }
 
-  /** Empty at the end. */
+  /**
+   * Returns the next batch, or empty at the end.
+   */
   Optional<Some> next() {
     while (place.queue() < queues.size()) {
       QueueId queue = queues.get(place.queue());
@@ -72,7 +75,7 @@ final class LetterWalk {
         return Optional.of(new Some(queue, all, Set.of()));
       }
       List<Message> read = offsets.look(queue, from, most);
-      // What the retention removed in this moment is left behind.
+      // Skips messages that retention has just deleted.
       place = place.at(read.isEmpty() ? from + 1 : read.getLast().queueOffset() + 1);
       List<Message> wanted = read.stream().filter(Withheld::isShown).filter(filter).toList();
       return Optional.of(

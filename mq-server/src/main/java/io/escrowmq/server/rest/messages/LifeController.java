@@ -24,7 +24,9 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** What happened to a message: in its transaction, in the store, and in each group. */
+/**
+ * Shows the history of a message: in its transaction, in the store, and in each group.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/messages/{topic}/{queue}/{offset}/life")
@@ -39,24 +41,29 @@ record LifeController(Doors doors) {
           MessageProperties.DELAY_MS,
           MessageProperties.DELIVER_AT_MS);
 
-  /** What a step is. */
+  /**
+   * The kind of a step.
+   */
   enum What {
-    /** The half message of a transaction came. */
+    /**
+     * The half message of a transaction arrived.
+     */
     HELD,
     /** The message became visible. */
     STORED,
     GIVEN_BACK,
-    /** Another attempt became possible, or will. */
+    /**
+     * A retry became due, or will become due.
+     */
     DUE,
     DEAD,
     RESENT
   }
 
   /**
-   * Something that happened, or will.
-   *
-   * @param group absent for what concerns all
-   * @param attempt how often the group had failed by then; absent where that has no meaning
+   * A past or scheduled event of a message.
+   * @param group absent for events that concern all groups
+   * @param attempt the number of the group's failed attempts at that time; absent if not applicable
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record StepView(
@@ -67,21 +74,21 @@ record LifeController(Doors doors) {
       @Nullable String detail) {}
 
   /**
-   * Where the message stands in a group.
-   *
-   * @param attempts how often the group failed at it
+   * The state of the message in one group.
+   * @param attempts the number of the group's failed attempts
    */
   record GroupStanding(String group, MessageDesk.State state, int attempts) {}
 
-  /** A message's life as far as the server knows it, oldest step first. */
+  /**
+   * The known history of a message, oldest step first.
+   */
   record Life(List<StepView> steps, List<GroupStanding> groups) {}
 
   /**
-   * What happened to a message, and where it stands in each group.
-   *
-   * @param topic that it is in
-   * @param queue number of its queue
-   * @param offset in the queue
+   * Returns the history of a message and its state in each group.
+   * @param topic the message's topic
+   * @param queue the number of the message's queue
+   * @param offset the message's offset in the queue
    */
   @GetMapping
   Life life(@PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {

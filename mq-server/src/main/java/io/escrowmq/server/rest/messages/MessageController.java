@@ -24,7 +24,9 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Visible messages: the newest, those with a key or id, and the one at an offset. */
+/**
+ * Finds visible messages: the newest ones, those with a key or id, or the one at an offset.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/messages")
@@ -39,11 +41,10 @@ record MessageController(Doors doors) {
   private static final int POSITION_DIGITS = 16;
 
   /**
-   * An answer.
-   *
-   * @param complete false if there are more: go on with {@code nextCursor}
-   * @param scanned how many were looked at for this answer; only with {@code search}
-   * @param backTo store time of the oldest of them; only with {@code search}
+   * A page of messages.
+   * @param complete false if there are more; continue with {@code nextCursor}
+   * @param scanned the number of messages that were scanned for this response; only with {@code search}
+   * @param backTo the store time of the oldest scanned message; only with {@code search}
    */
   record Messages(
       List<MessageView> messages,
@@ -58,18 +59,15 @@ record MessageController(Doors doors) {
   }
 
   /**
-   * What to look for.
-   *
-   * @param topic where to look
-   * @param key a word of a message's keys
-   * @param id unique id or offset message id
-   * @param queue without key and id: absent for all queues
-   * @param offset with a queue: from there on, in the order of the queue; else newest first
-   * @param from first store time, ISO-8601 or milliseconds since the epoch
-   * @param to last store time
-   * @param search part of the unique id, the keys, the tag, a property as {@code name=value}, or
-   *     the first 64 KiB of the plain body, letter case ignored; newest first. An answer may have
-   *     none and not be the last
+   * The query for messages.
+   * @param topic the topic to search
+   * @param key one of a message's keys
+   * @param id a unique id or an offset message id
+   * @param queue without key and id, the queue to read; all queues if absent
+   * @param offset with a queue, the offset from which to read in queue order; if absent, messages are listed newest first
+   * @param from the earliest store time, in ISO-8601 or milliseconds since the epoch
+   * @param to the latest store time
+   * @param search a case-insensitive substring of the unique id, the keys, the tag, a property written as {@code name=value}, or the first 64 KiB of the uncompressed body. Results are newest first, and a page may be empty without being the last
    */
   record Question(
       @Nullable String topic,
@@ -84,8 +82,7 @@ record MessageController(Doors doors) {
       @Nullable String search) {}
 
   /**
-   * Finds visible messages by key, by unique id, or by the address in an offset message id; without
-   * these the newest of a topic, or those at an offset.
+   * Finds visible messages by key, by unique id, or by the position in an offset message id. Without these parameters, lists the newest messages of a topic, or those from an offset on.
    */
   @GetMapping
   Messages find(Question question) {
@@ -94,7 +91,7 @@ record MessageController(Doors doors) {
     }
     if (question.search() != null && (question.key() != null || question.id() != null)) {
       throw invalid(
-          "'search' looks through messages, 'key' and 'id' name them: use one of the three");
+          "'search' scans messages, while 'key' and 'id' look them up: use only one of the" + " three");
     }
     if (question.id() != null) {
       Optional<Message> message = byId(question.id(), question.topic());
@@ -109,17 +106,16 @@ record MessageController(Doors doors) {
       return byKey(question);
     }
     if (question.topic() == null) {
-      throw invalid("Where to look? Name a 'topic', or an 'id'");
+      throw invalid("The request needs a 'topic' or an 'id'");
     }
     return new TopicBrowser(doors.current()).browse(question.topic(), question);
   }
 
   /**
-   * A message with as much of its body as people read.
-   *
-   * @param topic that it is in
-   * @param queue number of its queue
-   * @param offset in the queue
+   * Returns a message with a preview of its body.
+   * @param topic the message's topic
+   * @param queue the number of the message's queue
+   * @param offset the message's offset in the queue
    */
   @GetMapping("/{topic}/{queue}/{offset}")
   MessageView show(@PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
@@ -181,11 +177,13 @@ record MessageController(Doors doors) {
     try {
       return Bytes.wrap(Base64.getUrlDecoder().decode(text.getBytes(StandardCharsets.US_ASCII)));
     } catch (IllegalArgumentException e) {
-      throw invalid("'cursor' is not one that this API gave");
+      throw invalid("'cursor' was not issued by this API");
     }
   }
 
-  /** The position in an offset message id (Apache RocketMQ's message id of the broker's making). */
+  /**
+   * Returns the position in an offset message id, which is the id that the broker assigns in Apache RocketMQ.
+   */
   private static OptionalLong position(String id) {
     return OFFSET_MESSAGE_ID.matcher(id).matches()
         ? OptionalLong.of(Long.parseUnsignedLong(id.substring(id.length() - POSITION_DIGITS), 16))

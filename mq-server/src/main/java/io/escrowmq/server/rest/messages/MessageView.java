@@ -16,16 +16,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as JSON.
- *
- * @param uniqueId what the producer calls it; empty if it has none
- * @param orderingKey absent if it has none
- * @param reconsumeTimes how often groups had failed at it when it was stored
+ * A message.
+ * @param uniqueId the id that the producer assigned; empty if there is none
+ * @param orderingKey absent if the message has none
+ * @param reconsumeTimes the number of failed attempts before this copy of the message was stored
  * @param properties absent in lists
- * @param bodyBytes length of the body
+ * @param bodyBytes the length of the body
  * @param bodyEncoding {@code utf-8} or {@code base64}; absent without {@code body}
- * @param body all of it, as text, or base64 if it is compressed or not UTF-8; only for a message
- *     that was found by key or id
+ * @param body the whole body as text, or in Base64 if it is compressed or not UTF-8; only for a message that was found by key or id
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record MessageView(
@@ -47,17 +45,23 @@ record MessageView(
     @Nullable String body,
     BodyPreview preview) {
 
-  /** One of many: enough to tell it from others. */
+  /**
+   * Returns the short form for lists, with enough of the body to tell messages apart.
+   */
   static MessageView inList(Message message) {
     return of(message, null, null, null, BodyPreview.IN_LISTS);
   }
 
-  /** With all that is known of it, and as much of the body as people read. */
+  /**
+   * Returns the detailed form, with the properties and a longer preview of the body.
+   */
   static MessageView alone(Message message) {
     return of(message, properties(message), null, null, BodyPreview.ALONE);
   }
 
-  /** With its whole body. */
+  /**
+   * Returns the form with the properties and the whole body.
+   */
   static MessageView whole(Message message) {
     boolean compressed = (message.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0;
     String text = compressed ? null : utf8(message.body());

@@ -12,10 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Letters that have the text of a search as a whole key or as their unique id. An index knows them,
- * so that they are found at once among a million; who looks through the others leaves them out.
- *
- * @param letters newest first; none if more have the key than a page has room for
+ * The dead letters whose unique id or one of whose keys equals the search text. The index finds them immediately, even among a million, and the scan of the remaining dead letters skips them.
+ * @param letters the dead letters, newest first; empty if more match than fit on a page
  */
 record NamedLetters(List<Message> letters) implements Predicate<Message> {
 
@@ -23,7 +21,9 @@ record NamedLetters(List<Message> letters) implements Predicate<Message> {
     letters = List.copyOf(letters);
   }
 
-  /** Asks the index of a topic with letters; the limit is that of the page. */
+  /**
+   * Queries the index of a dead-letter topic. The limit is the page size.
+   */
   static NamedLetters find(
       OffsetServices offsets, String topic, @Nullable String search, Stretch stretch, int limit) {
     if (search == null || search.isBlank()) {
@@ -53,7 +53,9 @@ record NamedLetters(List<Message> letters) implements Predicate<Message> {
         found.stream().sorted(Comparator.comparing(Spot::of).reversed()).toList());
   }
 
-  /** Whether the letter is one of these. */
+  /**
+   * Whether the given dead letter is one of these.
+   */
   @Override
   public boolean test(Message letter) {
     return letters.stream()

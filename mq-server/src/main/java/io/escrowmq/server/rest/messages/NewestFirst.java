@@ -20,17 +20,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads queues from their ends backwards, the newest message of all first. A page that would take
- * too long ends early and says where; bodies are let go as soon as they were looked at. Blocks.
- *
- * @param <T> what is made of a wanted message
+ * Reads queues backwards from their ends and merges them, newest message first. A page that would take too long ends early with a cursor. Bodies are released as soon as they have been examined. Blocks.
+ * @param <T> the type to which a matching message is converted
  */
 final class NewestFirst<T> {
 
-  /** So little that a search through a million messages leaves the processors to the messages. */
+  /**
+   * The time budget of a page. It is small, so that a search through a million messages does not take CPU time from messaging.
+   */
   private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
-  /** However long they take: a server that stalls for a moment must not show an empty page. */
+  /**
+   * This many messages are scanned regardless of the time budget, so that a brief stall does not produce an empty page.
+   */
   private static final int LEAST_LOOKED_AT = 64;
 
   private static final int MOST_IN_ONE_READ = 1024;
@@ -43,7 +45,9 @@ final class NewestFirst<T> {
   private final Function<Message, T> shown;
   private long scanned;
 
-  /** For one request: which messages belong into the page, and what it has of them. */
+  /**
+   * Creates a reader for one request, with the filter for messages and their conversion.
+   */
   NewestFirst(
       OffsetServices offsets,
       TimeSource time,
@@ -56,18 +60,16 @@ final class NewestFirst<T> {
   }
 
   /**
-   * What was found.
-   *
-   * @param scanned how many messages were looked at
-   * @param next where to go on; empty at the end
+   * One page of results.
+   * @param scanned the number of messages that were scanned
+   * @param next the cursor from which to continue; empty at the end
    */
   record Page<T>(List<T> found, long scanned, Optional<Spot> next) {}
 
   /**
    * Reads a page.
-   *
-   * @param after where the last page ended
-   * @param limit most messages wanted
+   * @param after the cursor at which the previous page ended
+   * @param limit the maximum number of results
    */
   Page<T> read(List<QueueId> queues, Stretch stretch, Optional<Spot> after, int limit) {
     long stopNanos = time.nanos() + MOST_NANOS;
@@ -99,10 +101,14 @@ final class NewestFirst<T> {
     return new Page<>(found, scanned, Optional.empty());
   }
 
-  /** A message that was looked at; without value if it is not wanted. */
+  /**
+   * A scanned message. The value is null if the message does not match.
+   */
   private record Seen<T>(Spot spot, @Nullable T value) {}
 
-  /** What is left of a queue, read from its end in pieces. */
+  /**
+   * The unread part of a queue, which is read backwards in batches.
+   */
   private final class Tail {
 
     private final QueueId queue;
@@ -129,7 +135,9 @@ final class NewestFirst<T> {
           : offsets.offsetAt(queue, lastMs + 1, false);
     }
 
-    /** Of the messages of one millisecond those of later queues came before. */
+    /**
+     * Returns the end offset for a cursor. Within one millisecond, messages of higher queues are listed first.
+     */
     private long end(Spot after) {
       if (queue.queue() == after.queue()) {
         return after.offset();
@@ -137,7 +145,9 @@ final class NewestFirst<T> {
       return end(queue.queue() > after.queue() ? after.timeMs() - 1 : after.timeMs());
     }
 
-    /** The newest message that is left. */
+    /**
+     * Returns the position of the newest remaining message.
+     */
     Spot spot() {
       return loaded.getLast().spot();
     }
@@ -146,7 +156,9 @@ final class NewestFirst<T> {
       return loaded.removeLast();
     }
 
-    /** False if nothing is left. */
+    /**
+     * Loads the next batch if necessary. Returns false if no message remains.
+     */
     boolean load() {
       while (loaded.isEmpty() && to > from) {
         long start = Math.max(from, to - step);
@@ -158,7 +170,9 @@ final class NewestFirst<T> {
       return !loaded.isEmpty();
     }
 
-    /** In bytes: what is packed may become as much as a search looks at. */
+    /**
+     * Estimates the cost of a message in bytes. A compressed body may expand to the full length that a search examines.
+     */
     private static long work(Message message) {
       return (message.systemFlag() & MessageFormat.FLAG_COMPRESSED) == 0
           ? message.size()
@@ -171,7 +185,7 @@ final class NewestFirst<T> {
       while (next < to) {
         List<Message> messages = offsets.look(queue, next, (int) (to - next));
         if (messages.isEmpty()) {
-          // The retention came in between; what it left begins later.
+          // Retention deleted messages in the meantime; continues at the new start of the queue.
           long first = offsets.bounds(queue).min();
           if (first <= next) {
             return bytes;

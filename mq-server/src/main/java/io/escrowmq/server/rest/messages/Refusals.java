@@ -3,7 +3,9 @@ package io.escrowmq.server.rest.messages;
 import io.escrowmq.server.rest.ApiException;
 import org.jspecify.annotations.Nullable;
 
-/** What requests about messages must not ask for, said the same way everywhere. */
+/**
+ * Validates the parameters of requests about messages, so that all routes report errors the same way.
+ */
 final class Refusals {
 
   static final int MOST_ENTRIES = 500;
@@ -15,7 +17,9 @@ final class Refusals {
     return ApiException.invalid(text, "docs/operating/messages.md has an example of each request.");
   }
 
-  /** How many entries of a list are wanted, 1 to 500. */
+  /**
+   * Returns the validated page size, 1 to 500.
+   */
   static int limit(@Nullable Integer wanted) {
     int limit = wanted == null ? USUAL_ENTRIES : wanted;
     if (limit < 1 || limit > MOST_ENTRIES) {
@@ -24,7 +28,9 @@ final class Refusals {
     return limit;
   }
 
-  /** Refuses the place of a message that cannot exist. */
+  /**
+   * Rejects a negative queue number or offset.
+   */
   static void checkPlace(int queue, long offset) {
     if (queue < 0 || offset < 0) {
       throw invalid(

@@ -33,7 +33,9 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Sends dead letters again: named ones, or all that a filter finds. */
+/**
+ * Resends dead letters: either specified ones, or all that match a filter.
+ */
 @RestController
 @Needs(Role.OPERATE)
 @RequestMapping("/api/v1/dead-letters/{group}/resends")
@@ -41,13 +43,19 @@ record ResendController(Doors doors, RestCaller caller) {
 
   private static final Logger LOG = LoggerFactory.getLogger(ResendController.class);
 
-  /** A request stays short: who wants more letters asks again with the cursor. */
+  /**
+   * Keeps a request short. To resend more dead letters, the client repeats the request with the cursor.
+   */
   static final int MOST_IN_ONE_REQUEST = 10_000;
 
-  /** A letter's place. */
+  /**
+   * The queue and offset of a dead letter.
+   */
   record Place(@Nullable Integer queue, @Nullable Long offset) {}
 
-  /** Which letters of the group, as in their list. */
+  /**
+   * The filter for the group's dead letters, as in the list of dead letters.
+   */
   record All(
       @Nullable String topic,
       @Nullable String search,
@@ -55,15 +63,14 @@ record ResendController(Doors doors, RestCaller caller) {
       @Nullable String to) {}
 
   /**
-   * What is wanted: either {@code messages} or {@code all}.
-   *
-   * @param messages the letters' places, up to 1000
-   * @param all which letters, as in their list
-   * @param preview true to change nothing and hear what would be done
-   * @param expected how many the author saw: if there are more, nothing is done
-   * @param again true for those, too, that were sent again before
-   * @param reason kept with the letters
-   * @param cursor to go on with all, as the last answer said
+   * A request to resend dead letters, with either {@code messages} or {@code all}.
+   * @param messages the queues and offsets of up to 1000 dead letters
+   * @param all a filter, as in the list of dead letters
+   * @param preview true to report the effect without changing anything
+   * @param expected the number of dead letters that the caller saw; if there are more, nothing is resent
+   * @param again true to include dead letters that were already resent
+   * @param reason the reason, which is kept with the dead letters
+   * @param cursor the cursor from the previous response, to continue with {@code all}
    */
   record Wish(
       @Nullable List<Place> messages,
@@ -84,13 +91,12 @@ record ResendController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * What was done, or would be.
-   *
-   * @param count how many letters were sent again, or would be
-   * @param to who gets them: only the group, or every group of their topics
-   * @param groups for a preview, the other groups that get them too
-   * @param resentBefore how many were left out because they had been sent again before
-   * @param complete false if there are more: go on with {@code nextCursor}
+   * The result of a resend or of its preview.
+   * @param count the number of dead letters that were, or would be, resent
+   * @param to the recipients: only the group, or every group of the original topics
+   * @param groups in a preview, the other groups that also receive the messages
+   * @param resentBefore the number of dead letters that were skipped because they were already resent
+   * @param complete false if there are more; continue with {@code nextCursor}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Result(
@@ -103,10 +109,8 @@ record ResendController(Doors doors, RestCaller caller) {
       @Nullable String nextCursor) {}
 
   /**
-   * Sends dead letters again, with all attempts before them: those that are named, or all that a
-   * filter finds.
-   *
-   * @param group that failed at them
+   * Resends the specified dead letters, or all that match a filter. Each message gets the full number of attempts again.
+   * @param group the consumer group
    */
   @PostMapping
   Result resend(@PathVariable String group, @RequestBody Wish wish) {
@@ -140,7 +144,9 @@ record ResendController(Doors doors, RestCaller caller) {
     return result;
   }
 
-  /** A request and what it is about. */
+  /**
+   * A request with the broker, the group and the queues to which it applies.
+   */
   private record Request(
       BrokerServices door, DeadLetterDesk desk, String group, List<QueueId> queues, Wish wish) {
 
@@ -148,7 +154,9 @@ record ResendController(Doors doors, RestCaller caller) {
       return desk.target(group);
     }
 
-    /** Letters that were sent again before. */
+    /**
+     * Returns the offsets of the dead letters that were already resent.
+     */
     Set<Long> resent(QueueId queue, List<Long> offsets) {
       return desk.resends(queue, offsets).keySet();
     }
@@ -184,7 +192,7 @@ record ResendController(Doors doors, RestCaller caller) {
     if (before > 0 && !again) {
       throw ApiException.conflict(
           "RESENT_BEFORE",
-          before + " of these letters were sent again before; nothing was sent",
+          before + " of these dead letters were sent again before; nothing was sent",
           "Send them once more with \"again\":true (command line: --again), or leave them out.");
     }
     DeadLetterDesk.Outcome outcome = request.desk().resend(order(request, letters));
@@ -194,7 +202,7 @@ record ResendController(Doors doors, RestCaller caller) {
   private static List<Letter> letters(Request request, List<Place> places) {
     if (places.isEmpty() || places.size() > DeadLetterDesk.MOST_LETTERS) {
       int most = DeadLetterDesk.MOST_LETTERS;
-      throw Refusals.invalid("'messages' names 1 to " + most + " letters, not " + places.size());
+      throw Refusals.invalid("'messages' names 1 to " + most + " dead letters, not " + places.size());
     }
     Set<Letter> letters = new LinkedHashSet<>();
     for (Place place : places) {
@@ -224,7 +232,8 @@ record ResendController(Doors doors, RestCaller caller) {
         wish.cursor() == null
             ? ResendPlace.first(request.door().offsets(), request.queues())
             : ResendPlace.parse(wish.cursor(), request.queues().size());
-    // With a cursor the letters are those of the first request: there cannot be more by now.
+    // A cursor limits the request to the dead letters of the first request, so their number cannot
+    // have grown.
     if (wish.isPreview() || (wish.expected() != null && wish.cursor() == null)) {
       boolean namesGroups = wish.isPreview() && request.target() == Target.TOPIC;
       boolean reads = namesGroups || caller.isDeniedTopics();
@@ -234,7 +243,7 @@ record ResendController(Doors doors, RestCaller caller) {
         return preview(request, count.letters(), count.before(), count.topics());
       }
     }
-    // What the caller may not see is left out, and only reading tells which that is.
+    // Dead letters that the caller may not see are skipped, which requires reading them.
     return sendAll(request, walk(request, all, caller.isDeniedTopics(), begin));
   }
 
@@ -296,7 +305,9 @@ record ResendController(Doors doors, RestCaller caller) {
         request.group(), letters, request.wish().includesResent(), caller.identity(), reason);
   }
 
-  /** Names the other groups that get the letters, because they go through their topics. */
+  /**
+   * Returns the preview, with the other groups that receive the messages if they are resent to their original topics.
+   */
   private static Result preview(
       Request request, long count, long before, SortedSet<String> topics) {
     Target target = request.target();
@@ -315,8 +326,8 @@ record ResendController(Doors doors, RestCaller caller) {
     if (wish.expected() != null && count > wish.expected()) {
       throw ApiException.conflict(
           "MORE_THAN_EXPECTED",
-          "There are " + count + " letters by now, not " + wish.expected() + "; nothing was sent",
-          "Look at them again, and send the number that you see.");
+          "There are " + count + " dead letters by now, not " + wish.expected() + "; nothing was sent",
+          "Run the preview again, and send the new number.");
     }
   }
 }

@@ -7,12 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a request that sends all letters again has come. It ends where the letters ended when it
- * began: those that die of it meanwhile are not sent once more.
- *
- * @param queue index among the queues
- * @param offset of the next letter there
- * @param ends offset after the last letter, for each queue
+ * The progress of a request that resends all dead letters. The request stops at the end offsets that the queues had when it began, so messages that fail again in the meantime are not resent twice.
+ * @param queue the index in the list of queues
+ * @param offset the offset of the next dead letter in that queue
+ * @param ends the offset after the last dead letter, for each queue
  */
 record ResendPlace(int queue, long offset, List<Long> ends) {
 
@@ -22,13 +20,17 @@ record ResendPlace(int queue, long offset, List<Long> ends) {
     ends = List.copyOf(ends);
   }
 
-  /** Before the first letter. */
+  /**
+   * Returns the cursor before the first dead letter.
+   */
   static ResendPlace first(OffsetServices offsets, List<QueueId> queues) {
     return new ResendPlace(
         0, 0, queues.stream().map(queue -> offsets.bounds(queue).max()).toList());
   }
 
-  /** Reads what {@link #text()} wrote about so many queues. */
+  /**
+   * Parses the output of {@link #text()} for the given number of queues.
+   */
   static ResendPlace parse(@Nullable String text, int queues) {
     List<Long> numbers = new ArrayList<>();
     try {
@@ -39,7 +41,7 @@ record ResendPlace(int queue, long offset, List<Long> ends) {
       numbers.clear();
     }
     if (numbers.size() != NUMBERS_BEFORE_ENDS + queues || numbers.getFirst() > queues) {
-      throw Refusals.invalid("'cursor' is not one that this API gave");
+      throw Refusals.invalid("'cursor' was not issued by this API");
     }
     return new ResendPlace(
         Math.toIntExact(numbers.getFirst()),
@@ -47,7 +49,9 @@ record ResendPlace(int queue, long offset, List<Long> ends) {
         numbers.subList(NUMBERS_BEFORE_ENDS, numbers.size()));
   }
 
-  /** For the next request. */
+  /**
+   * Returns the cursor as text, for the next request.
+   */
   String text() {
     StringBuilder text = new StringBuilder().append(queue).append('-').append(offset);
     ends.forEach(end -> text.append('-').append(end));

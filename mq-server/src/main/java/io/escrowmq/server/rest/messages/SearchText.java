@@ -9,22 +9,30 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What somebody looks for in messages; letter case is ignored. */
+/**
+ * A case-insensitive search text for messages.
+ */
 record SearchText(String text) {
 
-  /** In longer bodies only the beginning is looked through. */
+  /**
+   * Only this many bytes at the beginning of a body are searched.
+   */
   static final int MOST_BYTES = 64 * 1024;
 
   SearchText {
     text = text.toLowerCase(Locale.ROOT);
   }
 
-  /** Empty if nothing is looked for. */
+  /**
+   * Returns empty if the text is null or blank.
+   */
   static Optional<SearchText> of(@Nullable String text) {
     return text == null || text.isBlank() ? Optional.empty() : Optional.of(new SearchText(text));
   }
 
-  /** Whether it is part of the unique id, the keys, the tag or the body. */
+  /**
+   * Whether the text occurs in the unique id, the keys, the tag or the body.
+   */
   boolean isInKeysOrBody(Message message) {
     String properties = message.propertiesText();
     return isIn(MessageProperties.find(properties, MessageProperties.UNIQUE_KEY))
@@ -33,7 +41,9 @@ record SearchText(String text) {
         || isInBody(message);
   }
 
-  /** Whether it is part of {@code name=value} of a property that the application set. */
+  /**
+   * Whether the text occurs in {@code name=value} of a property that the application set.
+   */
   boolean isInProperties(Message message) {
     String all = message.propertiesText();
     return isIn(all.replace(MessageProperties.NAME_END, '='))

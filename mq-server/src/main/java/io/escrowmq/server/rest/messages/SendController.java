@@ -28,24 +28,27 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Sends a message by hand, for example to try a consumer. */
+/**
+ * Sends a message manually, for example to test a consumer.
+ */
 @RestController
 @Needs(Role.OPERATE)
 @RequestMapping("/api/v1/messages")
 record SendController(Doors doors, RestCaller caller) {
 
-  /** By which the message is known to come from an operator. */
+  /**
+   * The producer group that marks a message as sent by an operator.
+   */
   private static final String PRODUCER_GROUP = "EMQ_OPERATOR";
 
   /**
-   * A message.
-   *
-   * @param topic where it goes
-   * @param tag by which consumers may filter
-   * @param keys by which it is found
-   * @param body text
-   * @param properties of the application
-   * @param deliverAt earliest visibility, ISO-8601; absent for at once
+   * A message to send.
+   * @param topic the destination topic
+   * @param tag the tag, by which consumers can filter
+   * @param keys the keys, by which the message can be found
+   * @param body the body as text
+   * @param properties the application's properties
+   * @param deliverAt the earliest time of visibility, in ISO-8601; absent for immediate delivery
    */
   record Wish(
       @Nullable String topic,
@@ -56,14 +59,15 @@ record SendController(Doors doors, RestCaller caller) {
       @Nullable String deliverAt) {}
 
   /**
-   * A message that was accepted.
-   *
-   * @param offset absent while it waits for its time
+   * An accepted message.
+   * @param offset absent if the message is delayed
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Sent(String topic, int queue, @Nullable Long offset, String uniqueId) {}
 
-  /** Sends a message, for example to try a consumer. The topic has to exist. */
+  /**
+   * Sends a message, for example to test a consumer. The topic must exist.
+   */
   @PostMapping
   @ResponseStatus(HttpStatus.CREATED)
   Sent send(@RequestBody Wish wish) {

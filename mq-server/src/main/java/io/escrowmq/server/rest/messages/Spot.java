@@ -6,13 +6,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a list of the newest messages of a topic ended: by store time, then queue, then offset.
- *
- * @param timeMs store time, milliseconds since the epoch
+ * A position in a newest-first list of a topic's messages, ordered by store time, then queue, then offset.
+ * @param timeMs the store time, in milliseconds since the epoch
  */
 record Spot(long timeMs, int queue, long offset) implements Comparable<Spot> {
 
-  /** Where a list begins. */
+  /**
+   * The position at which a list begins.
+   */
   static final Spot BEFORE_ALL = new Spot(Long.MAX_VALUE - 1, Integer.MAX_VALUE, Long.MAX_VALUE);
 
   private static final int PARTS = 3;
@@ -26,7 +27,9 @@ record Spot(long timeMs, int queue, long offset) implements Comparable<Spot> {
     return new Spot(message.storeTimeMs(), message.queue(), message.queueOffset());
   }
 
-  /** Reads what {@link #text()} wrote; empty for the first page. */
+  /**
+   * Parses the output of {@link #text()}. Returns empty for the first page.
+   */
   static Optional<Spot> parse(@Nullable String text) {
     if (text == null || text.isEmpty()) {
       return Optional.empty();
@@ -39,12 +42,14 @@ record Spot(long timeMs, int queue, long offset) implements Comparable<Spot> {
                 Long.parseLong(parts[0]), Integer.parseInt(parts[1]), Long.parseLong(parts[2])));
       }
     } catch (NumberFormatException _) {
-      // Refused below, like every other text.
+      // Rejected below, like any other invalid text.
     }
-    throw Refusals.invalid("'cursor' is not one that this API gave");
+    throw Refusals.invalid("'cursor' was not issued by this API");
   }
 
-  /** For the next request. */
+  /**
+   * Returns the cursor as text, for the next request.
+   */
   String text() {
     return timeMs + "-" + queue + "-" + offset;
   }

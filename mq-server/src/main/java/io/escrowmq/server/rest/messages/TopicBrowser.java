@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Looks through a topic without a key: the newest messages, or what lies at an offset. */
+/**
+ * Browses a topic without a key: lists the newest messages, or the messages from an offset on.
+ */
 record TopicBrowser(BrokerServices door) {
 
   Messages browse(String name, Question question) {
@@ -71,7 +73,9 @@ record TopicBrowser(BrokerServices door) {
         complete ? null : Spot.of(seen.getLast()).text());
   }
 
-  /** All queues that have messages or may have some, or the one that is asked for. */
+  /**
+   * Returns the requested queue, or all queues that may have messages.
+   */
   private static List<QueueId> queues(TopicConfig topic, @Nullable Integer only) {
     int queues = Math.max(topic.readQueues(), topic.writeQueues());
     if (only == null) {
@@ -84,7 +88,9 @@ record TopicBrowser(BrokerServices door) {
     return List.of(new QueueId(topic.name(), only));
   }
 
-  /** The message at this place; refused as not found if there is none. */
+  /**
+   * Returns the message at the offset, or rejects the request as not found.
+   */
   static Message existing(OffsetServices offsets, String topic, int queue, long offset) {
     Refusals.checkPlace(queue, offset);
     Message found =

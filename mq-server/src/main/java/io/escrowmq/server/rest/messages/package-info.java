@@ -1,7 +1,5 @@
 /**
- * Single messages in the REST API: looking through topics, a message's life, test messages, delayed
- * ones, dead letters and sending those again. Start at {@link
- * io.escrowmq.server.rest.messages.MessageController}.
+ * The REST routes for individual messages: browsing topics, a message's history, test messages, delayed messages, and listing and resending dead letters. Start at {@link io.escrowmq.server.rest.messages.MessageController}.
  */
 @NullMarked
 package io.escrowmq.server.rest.messages;

@@ -28,7 +28,9 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Sagas, and what operators do about them. */
+/**
+ * Shows sagas and applies operators' actions to them.
+ */
 @RestController
 @Needs(Role.LOOK)
 @RequestMapping("/api/v1/sagas")
@@ -36,12 +38,9 @@ record SagaController(Doors doors, RestCaller caller) {
   private static final int DEFAULT_LIMIT = 100;
 
   /**
-   * Which sagas are wanted.
-   *
-   * @param status {@code parked}, {@code failing}, {@code turning-back}, {@code running}, {@code
-   *     complete}, {@code undone}, several separated by commas; absent: open ones, or with a key
-   *     all
-   * @param saga their name
+   * The filter for sagas.
+   * @param status {@code parked}, {@code failing}, {@code turning-back}, {@code running}, {@code complete} or {@code undone}, or several separated by commas; if absent, open sagas, or all statuses if a key is given
+   * @param saga the saga's name
    */
   record Question(
       @Nullable String status,
@@ -51,27 +50,24 @@ record SagaController(Doors doors, RestCaller caller) {
       @Nullable String cursor) {}
 
   /**
-   * An answer.
-   *
-   * @param complete false if there may be more: go on with {@code nextCursor}
+   * A page of sagas.
+   * @param complete false if there may be more; continue with {@code nextCursor}
    */
   record Found(List<SagaView> sagas, boolean complete, @Nullable String nextCursor) {}
 
   /**
-   * Who wants something, and why.
-   *
-   * @param reason kept in the audit record
-   * @param operator as name@host, where the server does not ask its users
+   * The operator and the reason of an action.
+   * @param reason the reason, which is kept in the audit record
+   * @param operator the operator, as name@host, if the server does not authenticate users
    */
   record Wish(@Nullable String reason, @Nullable String operator) {}
 
   /**
-   * An answer by hand.
-   *
+   * A manual reply for a step.
    * @param outcome {@code done}, {@code refused}, {@code undone} or {@code confirmed}
-   * @param answer for {@code done}: what the step would have answered, as a text of JSON
-   * @param reason kept in the audit record
-   * @param operator as name@host, where the server does not ask its users
+   * @param answer for {@code done}, the reply that the step would have sent, as JSON text
+   * @param reason the reason, which is kept in the audit record
+   * @param operator the operator, as name@host, if the server does not authenticate users
    */
   record ByHand(
       @Nullable String step,
@@ -81,17 +77,15 @@ record SagaController(Doors doors, RestCaller caller) {
       @Nullable String operator) {}
 
   /**
-   * What came of a wish.
-   *
-   * @param outcome "applied", or "proposed" if it waits for a second operator
+   * The result of an operator's action.
+   * @param outcome "applied", or "proposed" if the action waits for a second operator
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Steered(
       String outcome, @Nullable SagaStatus status, SagaView.@Nullable Proposal proposal) {}
 
   /**
-   * Sagas: parked, failing, turning back and running ones, oldest first; then ended ones, newest
-   * first.
+   * Lists sagas: parked, failing, turning back and running ones, oldest first; then ended ones, newest first.
    */
   @GetMapping
   @MergedBy(MergeFunction.ConcatenatedPages.class)
@@ -134,14 +128,18 @@ record SagaController(Doors doors, RestCaller caller) {
                     + "."));
   }
 
-  /** A saga, its commands and answers, and what happened to it. */
+  /**
+   * Describes a saga with its commands, its replies and its history.
+   */
   @GetMapping("/{id}")
   @MergedBy(MergeFunction.FirstMatch.class)
   SagaView.Details show(@PathVariable String id) {
     return SagaView.Details.of(desk().find(id).orElseThrow(() -> notFound(id)));
   }
 
-  /** Sends what waits for an answer again, at once; also of a parked saga. */
+  /**
+   * Immediately resends the commands that wait for a reply, even if the saga is parked.
+   */
   @Needs(Role.OPERATE)
   @PostMapping("/{id}/retry")
   @MergedBy(MergeFunction.FirstMatch.class)
@@ -150,8 +148,7 @@ record SagaController(Doors doors, RestCaller caller) {
   }
 
   /**
-   * Turns it back, as if its time limit had passed; where the four-eyes rule is on, proposes or
-   * confirms that.
+   * Turns the saga back, as if its time limit had passed. If the four-eyes rule is enabled, proposes or confirms the action instead.
    */
   @Needs(Role.SETTLE)
   @PostMapping("/{id}/turn-back")
@@ -160,7 +157,9 @@ record SagaController(Doors doors, RestCaller caller) {
     return steer(id, SagaWish.of(SagaWish.Kind.TURN_BACK), wish);
   }
 
-  /** Answers for a step; where the four-eyes rule is on, proposes or confirms that. */
+  /**
+   * Replies in place of a step's service. If the four-eyes rule is enabled, proposes or confirms the reply instead.
+   */
   @Needs(Role.SETTLE)
   @PostMapping("/{id}/answer")
   @MergedBy(MergeFunction.FirstMatch.class)
@@ -178,7 +177,9 @@ record SagaController(Doors doors, RestCaller caller) {
     return steer(id, wish, new Wish(hand.reason(), hand.operator()));
   }
 
-  /** Takes back what was proposed about a saga. */
+  /**
+   * Withdraws the proposed action for a saga.
+   */
   @Needs(Role.SETTLE)
   @PostMapping("/{id}/withdraw")
   @MergedBy(MergeFunction.FirstMatch.class)

@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A saga.
- *
- * @param saga its name
- * @param endedAt absent while it is open
- * @param cause why it turned back; absent if it did not
+ * @param saga the saga's name
+ * @param endedAt absent while the saga is open
+ * @param cause the reason why the saga turned back; absent if it did not
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record SagaView(
@@ -31,12 +30,11 @@ record SagaView(
     List<Step> steps) {
 
   /**
-   * A step. Command and answer are told for a single saga only.
-   *
-   * @param stage steps with one number run side by side
-   * @param failures of what it is asked at the moment
-   * @param command the first 8,192 characters of its JSON
-   * @param answer the same
+   * A step. The command and the reply are included only when a single saga is requested.
+   * @param stage steps with the same stage run in parallel
+   * @param failures the number of failures of the step's current command
+   * @param command the first 8,192 characters of the command's JSON
+   * @param answer the first 8,192 characters of the reply's JSON
    * @param hidden true if the caller may not read the step's topic
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -62,11 +60,15 @@ record SagaView(
     }
   }
 
-  /** Something that happened. */
+  /**
+   * An event in the saga's history.
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Note(Instant at, SagaDetails.Event event, @Nullable String step, @Nullable String text) {}
 
-  /** A wish that waits for a second operator. */
+  /**
+   * A proposed action that waits for a second operator.
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Proposal(
       SagaWish.Kind wish,
@@ -88,9 +90,8 @@ record SagaView(
   }
 
   /**
-   * A saga with all that is kept of it.
-   *
-   * @param notes the last 50, oldest first
+   * A saga with all its retained data.
+   * @param notes the last 50 events, oldest first
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Details(SagaView saga, List<Note> notes, @Nullable Proposal proposal) {

@@ -1,6 +1,5 @@
 /**
- * The routes by which operators see and steer sagas. Start with {@link
- * io.escrowmq.server.rest.sagas.SagaController}.
+ * The routes with which operators view and control sagas. Start with {@link io.escrowmq.server.rest.sagas.SagaController}.
  */
 @NullMarked
 package io.escrowmq.server.rest.sagas;

@@ -22,30 +22,29 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Backups that the running server makes of its store. */
+/**
+ * Online backups of the server's store.
+ */
 @RestController
 @AnsweredBy(AnsweredBy.Who.THIS_SERVER)
 @RequestMapping("/api/v1/backups")
 record BackupController(StoreBackups backups, ServerRecords records) {
 
   /**
-   * A backup to be made.
-   *
-   * @param to name of its folder; absent for one made of the time
-   * @param verify whether it is read from end to end before it counts
+   * A request for a backup.
+   * @param to the name of the backup's folder; derived from the time if absent
+   * @param verify whether the backup is read back in full before it counts as finished
    */
   record Wanted(@Nullable String to, @Nullable Boolean verify) {}
 
   /**
    * A backup.
-   *
    * @param state {@code RUNNING}, {@code FINISHED} or {@code FAILED}
-   * @param step what is being done: {@code SNAPSHOT}, {@code MESSAGES}, {@code FILES}, {@code
-   *     VERIFICATION}
-   * @param done how much of it, messages or bytes; as {@code total} absent when it is over
-   * @param takenAt every write that was acknowledged before is there
-   * @param shards that it has, if its servers replicate
-   * @param problem why there is none, and what to do
+   * @param step the current step: {@code SNAPSHOT}, {@code MESSAGES}, {@code FILES} or {@code VERIFICATION}
+   * @param done the progress of the step, in messages or bytes; like {@code total}, absent once the backup has ended
+   * @param takenAt the backup contains every write that was acknowledged before this time
+   * @param shards the shards in the backup, if the store is replicated
+   * @param problem the reason why the backup failed, and the remedy
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record View(
@@ -76,7 +75,9 @@ record BackupController(StoreBackups backups, ServerRecords records) {
     }
   }
 
-  /** Why a backup failed. */
+  /**
+   * The reason why a backup failed.
+   */
   record Trouble(String code, String detail, String hint) {
 
     static Trouble of(BackupException e) {
@@ -84,7 +85,9 @@ record BackupController(StoreBackups backups, ServerRecords records) {
     }
   }
 
-  /** Begins a backup, in a new folder of the server's directory for backups. */
+  /**
+   * Starts a backup in a new folder of the server's backup directory.
+   */
   @PostMapping
   ResponseEntity<View> begin(@RequestBody(required = false) @Nullable Wanted wanted) {
     Optional<String> to = Optional.ofNullable(wanted).map(Wanted::to);
@@ -110,9 +113,8 @@ record BackupController(StoreBackups backups, ServerRecords records) {
   }
 
   /**
-   * How far a backup is, or what became of it.
-   *
-   * @param id the name of its folder
+   * Returns the progress or the result of a backup.
+   * @param id the name of the backup's folder
    */
   @GetMapping("/{id}")
   View show(@PathVariable String id) throws IOException {

@@ -18,7 +18,9 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Who this server is, where it listens, how it is. */
+/**
+ * Reports this server's identity, addresses and health.
+ */
 @RestController
 @Needs(Role.LOOK)
 @AnsweredBy(AnsweredBy.Who.THIS_SERVER)
@@ -26,7 +28,9 @@ import org.springframework.web.bind.annotation.RestController;
 record ClusterController(
     NodeLifecycle lifecycle, ServerAddresses addresses, ServerVersion version) {
 
-  /** The server at a glance. */
+  /**
+   * A summary of the server.
+   */
   record ClusterView(
       String cluster,
       String broker,
@@ -44,10 +48,14 @@ record ClusterController(
   /** One of the servers that share a store. */
   record Member(String name, String nameServer, String http) {}
 
-  /** A broker of those servers. */
+  /**
+   * A broker of the cluster.
+   */
   record BrokerView(String name, String server, String address, boolean served) {}
 
-  /** Who this server is, where it listens, how it is. */
+  /**
+   * Returns this server's identity, addresses and health.
+   */
   @GetMapping
   ClusterView cluster() {
     RunningServer node = lifecycle.require();

@@ -19,7 +19,9 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The servers that keep a replicated store: who they are, and how one comes or goes. */
+/**
+ * Lists, adds and removes the members of a replicated store.
+ */
 @RestController
 @Needs(Role.LOOK)
 @AnsweredBy(AnsweredBy.Who.THIS_SERVER)
@@ -28,39 +30,52 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
 
   /**
    * All members.
-   *
-   * @param members in their order: shard n is led by number n, if that one is well. Empty if the
-   *     store does not replicate by itself
+   * @param members the members in their order: member n leads shard n if that member is healthy. Empty if the store does not replicate itself
    */
   record MembersView(List<Member> members) {}
 
   /**
-   * A server that keeps a copy of everything, or a witness.
-   *
-   * @param member the address at which members speak to each other
-   * @param server its name; empty while it is silent
-   * @param witness whether it votes and has no copy
+   * A server that keeps a full replica, or a witness.
+   * @param member the address at which the other members reach this one
+   * @param server the server's name; empty while the member is unreachable
+   * @param witness whether the member votes without keeping a replica
    */
   record Member(String member, String server, State state, boolean witness) {}
 
-  /** What a member is to the others. */
+  /**
+   * The state of a member.
+   */
   enum State {
-    /** It has everything and a vote. */
+    /**
+     * The member has caught up and votes.
+     */
     VOTES,
-    /** It has no vote until it has everything. */
+    /**
+     * The member is catching up and does not vote yet.
+     */
     JOINING,
-    /** It is being removed: the others take over what it has. */
+    /**
+     * The member is being removed, and the others take over its shards.
+     */
     LEAVING,
-    /** The others have not heard of it lately. */
+    /**
+     * The other members have not heard from this member recently.
+     */
     SILENT,
-    /** No leader says. */
+    /**
+     * No leader reports the member's state.
+     */
     UNKNOWN
   }
 
-  /** A server that is to be a member; {@code member} is its address among them. */
+  /**
+   * A server to add as a member. {@code member} is the address at which the other members reach it.
+   */
   record NewMember(String member) {}
 
-  /** The members of the store. */
+  /**
+   * Lists the members of the store.
+   */
   @GetMapping
   MembersView list() {
     return lifecycle.require() instanceof EscrowCluster cluster
@@ -69,8 +84,7 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
   }
 
   /**
-   * Makes a server that was started for it a member. It fetches everything first, and gets its vote
-   * then: the status tells.
+   * Adds a server that was started for this purpose as a member. The new member first catches up and then gets its vote; the cluster's status shows the progress.
    */
   @PostMapping
   @AnsweredBy(AnsweredBy.Who.FIRST_BROKER)
@@ -81,7 +95,9 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
     return view(cluster);
   }
 
-  /** Has the others go on without a member: they take over what it serves, and then its votes. */
+  /**
+   * Removes a member. The other members first take over its shards, and then its votes.
+   */
   @DeleteMapping("/{member}")
   @AnsweredBy(AnsweredBy.Who.FIRST_BROKER)
   @Needs(Role.ADMIN)
@@ -97,9 +113,8 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
     }
     throw ApiException.conflict(
         "NO_MEMBERS",
-        "This server has its store for itself, there are no members",
-        "Several servers keep each message with escrowmq.storage.type=raft:"
-            + " docs/operating/cluster.md.");
+        "This server does not share its store, so there are no members",
+        "To replicate messages over several servers, use escrowmq.storage.type=raft:" + " docs/operating/cluster.md.");
   }
 
   private static MembersView view(EscrowCluster cluster) {

@@ -23,7 +23,9 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Who serves and who keeps what, where several servers do it, and whether one may be stopped. */
+/**
+ * Reports which server serves and replicates each shard, and whether a server can be stopped safely.
+ */
 @RestController
 @Needs(Role.LOOK)
 @AnsweredBy(AnsweredBy.Who.THIS_SERVER)
@@ -31,36 +33,34 @@ import org.springframework.web.bind.annotation.RestController;
 record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
 
   /**
-   * The servers together, as this one knows them.
-   *
-   * @param well true if nothing is wrong: any one server may be stopped
-   * @param server this one; empty if it has its store for itself
-   * @param drained whether it gives its shards away
+   * The state of the cluster as this server knows it.
+   * @param well true if there are no problems, so that any single server may be stopped
+   * @param server this server's name; empty if it does not share its store
+   * @param drained whether this server is handing its shards over to the others
    */
   record StatusView(
       boolean well, List<Trouble> troubles, String server, boolean drained, List<Shard> shards) {}
 
-  /** Something that is wrong, and what to do. */
+  /**
+   * A problem and its remedy.
+   */
   record Trouble(String text, String remedy) {}
 
   /**
-   * A part of the store, which is a broker to clients.
-   *
-   * @param server who serves it; empty if nobody does
-   * @param replicas its copies; none where servers share a database
+   * A part of the store, which clients see as a broker.
+   * @param server the server that serves the shard; empty if there is none
+   * @param replicas the shard's replicas; empty if the servers share a database
    */
   record Shard(int shard, String broker, String server, String address, List<Replica> replicas) {}
 
   /**
-   * A member's copy of a shard.
-   *
-   * @param member its address in {@code storage.raft.members}
-   * @param server its name; empty while it is silent
-   * @param role {@code LEADER}, {@code FOLLOWER}, {@code JOINING} (no vote until it has everything)
-   *     or {@code UNKNOWN}
-   * @param behindBytes what it lacks; absent if no leader knows
-   * @param behindMs for how long it has lacked something or has been silent
-   * @param witness whether it votes and has no copy
+   * A member's replica of a shard.
+   * @param member the member's address in {@code storage.raft.members}
+   * @param server the server's name; empty while the member is unreachable
+   * @param role {@code LEADER}, {@code FOLLOWER}, {@code JOINING} (no vote until it has caught up) or {@code UNKNOWN}
+   * @param behindBytes the replica's lag in bytes; absent if no leader knows it
+   * @param behindMs how long the replica has lagged or has been unreachable
+   * @param witness whether the member votes without keeping a replica
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Replica(
@@ -84,7 +84,9 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
     }
   }
 
-  /** Who serves each shard, who keeps copies and how far they are, what is wrong. */
+  /**
+   * Returns the server of each shard, the replicas with their lag, and any problems.
+   */
   @GetMapping("/status")
   StatusView status() {
     RunningServer node = lifecycle.require();
@@ -128,8 +130,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
   }
 
   /**
-   * Has this server give its shards to the others, each as soon as one can serve it at once. It
-   * takes none back before it is started again, unless nobody else can serve them.
+   * Drains this server: each shard is handed over as soon as another server can serve it without delay. The server takes no shards back until it is restarted or the drain is undone, unless no other server can serve them.
    */
   @PostMapping("/drain")
   @Needs(Role.ADMIN)
@@ -137,7 +138,9 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
     return drain(true);
   }
 
-  /** Lets this server have shards again. */
+  /**
+   * Undoes a drain, so that this server may serve shards again.
+   */
   @DeleteMapping("/drain")
   @Needs(Role.ADMIN)
   StatusView undo() {
@@ -148,11 +151,10 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerRecords records) {
     if (!(lifecycle.require() instanceof EscrowCluster cluster)) {
       throw ApiException.conflict(
           "NO_OTHER_SERVER",
-          "This server has its store for itself, nobody else can serve it",
-          "Just stop it: clients go on when it is back. With several servers none has to wait:"
-              + " docs/operating/cluster.md.");
+          "This server does not share its store, so no other server can take over",
+          "Just stop it: clients continue when it is back. With several servers, clients do" + " not have to wait: docs/operating/cluster.md.");
     }
-    // Before it has no broker any more that could record it.
+    // Recorded first, while this server still has a broker that can write the record.
     records.write(wanted ? "server.drain" : "server.undrain", cluster.serverName(), Map.of());
     cluster.drain(wanted);
     return status();

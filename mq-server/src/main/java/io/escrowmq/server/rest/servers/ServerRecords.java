@@ -11,25 +11,26 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * Records in the audit log what operators do to the server itself, which is no write to the store:
- * in the log of each broker that it serves. Not even a broken store keeps a backup from being made.
+ * Records operators' actions on the server itself, which are not writes to the store, in the audit log of each broker on this server. A failure to record is only logged, so that a broken store does not prevent a backup.
  */
 @Component
 record ServerRecords(Doors doors, RestCaller caller) {
 
   private static final Logger log = LoggerFactory.getLogger(ServerRecords.class);
 
-  /** Records what the sender of the current request did, for example {@code backup.begin}. */
+  /**
+   * Records an action of the current request's caller, for example {@code backup.begin}.
+   */
   void write(String action, String subject, Map<String, ?> what) {
     List<BrokerServices> brokers = doors.here();
     if (brokers.isEmpty()) {
-      log.info("{} {} by {}: no broker is here that could record it", action, subject, who());
+      log.info("{} {} by {}: this server has no broker that could record it", action, subject, who());
     }
     for (BrokerServices broker : brokers) {
       try {
         broker.operations().auditLog().note(action, subject, what);
       } catch (BrokerException e) {
-        log.warn("the audit log lacks {} {} by {}: {}", action, subject, who(), e.getMessage());
+        log.warn("could not write {} {} by {} to the audit log: {}", action, subject, who(), e.getMessage());
       }
     }
   }

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What is to be said about the certificates that the settings name. */
+/**
+ * Checks the certificates that the settings refer to.
+ */
 public final class CertificateFindings {
 
   private static final Pattern SETTING =
@@ -20,7 +22,9 @@ public final class CertificateFindings {
 
   private CertificateFindings() {}
 
-  /** One for each PEM file. */
+  /**
+   * Returns one finding for each PEM file.
+   */
   public static List<Finding> of(SettingsReport report, Instant now) {
     return report.set().stream()
         .filter(line -> SETTING.matcher(line.setting()).matches())

@@ -13,11 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is to be said about a data directory.
- *
- * @param directory it may not exist yet
- * @param disk below it
- * @param time by which syncs are measured
+ * Checks a data directory.
+ * @param directory the directory, which may not exist yet
+ * @param disk the directory's disk
+ * @param time the clock for measuring syncs
  */
 public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
 
@@ -26,10 +25,14 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
   private static final long SLOW_SYNC_MICROS = 10_000;
   private static final long LITTLE_BYTES = 2L << 30;
 
-  /** From here on engines delete the oldest messages early, and soon refuse new ones. */
+  /**
+   * From this usage on, engines delete the oldest messages early and soon reject new ones.
+   */
   private static final int FULL_PERCENT = 85;
 
-  /** Room and speed of the disk. */
+  /**
+   * Checks the free space and the sync latency of the disk.
+   */
   public List<Finding> space() {
     Path place = existing();
     try {
@@ -77,7 +80,9 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
     }
   }
 
-  /** Whose it is, and whether that account would start a server; empty if it does not exist. */
+  /**
+   * Checks that the directory belongs to the account that would start a server. Empty if the directory does not exist.
+   */
   public Optional<Finding> owner(String account) {
     if (!Files.isDirectory(directory)) {
       return Optional.empty();
@@ -86,7 +91,7 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
     try {
       owner = Files.getOwner(directory).getName();
     } catch (IOException | UnsupportedOperationException e) {
-      return Optional.empty(); // the file system knows no owners
+      return Optional.empty(); // the file system has no owners
     }
     return Optional.of(
         owner.equals(account)
@@ -100,9 +105,8 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
   }
 
   /**
-   * Whether another process has the store open; empty if there is no store.
-   *
-   * @param engine whose store is in a directory of its own
+   * Checks whether another process has the store open. Empty if there is no store.
+   * @param engine the engine, which names the store's subdirectory
    */
   public Optional<Finding> store(String engine) {
     Path store = directory.resolve(engine);
@@ -120,7 +124,9 @@ public record DirectoryFindings(Path directory, Disk disk, TimeSource time) {
     }
   }
 
-  /** The directory, or the one above in which it would be created. */
+  /**
+   * Returns the directory, or its nearest existing ancestor.
+   */
   private Path existing() {
     Path place = directory.toAbsolutePath().normalize();
     while (!Files.isDirectory(place) && place.getParent() != null) {

@@ -3,12 +3,11 @@ package io.escrowmq.commandline.machine;
 import io.escrowmq.spi.storage.OwnCommand;
 
 /**
- * One thing that {@code mq doctor} looked at.
- *
- * @param what it is
- * @param ok whether it may stay as it is
- * @param value what was found
- * @param advice what to change; empty if it is right
+ * The result of one check of {@code mq doctor}.
+ * @param what the subject of the check
+ * @param ok whether no action is needed
+ * @param value the observed value
+ * @param advice the recommended action; empty if none is needed
  */
 public record Finding(String what, boolean ok, String value, String advice) {
 

@@ -8,20 +8,21 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Lets {@code --data} stand for the directory of the server that is installed here.
- *
- * @param config its settings; null in a source tree
+ * Makes {@code --data} default to the data directory of the locally installed server.
+ * @param config the server's settings file; null in a source tree
  */
 public record InstalledDefaults(@Nullable Path config) implements IDefaultValueProvider {
 
-  /** The file that the command of an installation names; null without one. */
+  /**
+   * Returns the settings file that an installation's launcher names, or null.
+   */
   public static @Nullable Path settings() {
     String file = System.getenv("MQ_CONFIG");
     return file == null || file.isBlank() ? null : Path.of(file);
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null stands for the default of the option itself
+  @SuppressWarnings("NullAway") // null selects the option's own default
   public @Nullable String defaultValue(ArgSpec argument) {
     if (!(argument instanceof OptionSpec option) || !option.longestName().equals("--data")) {
       return null;

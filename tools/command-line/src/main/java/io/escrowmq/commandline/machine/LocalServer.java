@@ -15,19 +15,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A server on this machine, as its data directory describes it.
- *
- * @param url of its REST API
- * @param certificates by which it is known; empty without TLS
+ * A server on this machine, as described in its data directory.
+ * @param url the URL of the server's REST API
+ * @param certificates the server's certificates; empty without TLS
  */
 public record LocalServer(String url, Collection<? extends Certificate> certificates) {
 
   private static final JsonMapper JSON = new JsonMapper();
 
   /**
-   * The server that runs on a data directory; empty if none does.
-   *
-   * @throws IOException if what it wrote there cannot be read
+   * Returns the server that is running on a data directory, or empty.
+   * @throws IOException if the server's endpoint file cannot be read
    */
   public static Optional<LocalServer> in(Path data) throws IOException {
     Path file = data.resolve("endpoints.json");

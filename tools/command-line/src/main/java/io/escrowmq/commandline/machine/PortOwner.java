@@ -9,8 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Who listens on a port of this machine, as Linux tells it in {@code /proc} (proc_pid_net(5)):
- * elsewhere nothing is known.
+ * Finds the process that listens on a local port, from {@code /proc} on Linux (proc_pid_net(5)). Finds nothing on other systems.
  */
 public final class PortOwner {
 
@@ -19,7 +18,9 @@ public final class PortOwner {
 
   private PortOwner() {}
 
-  /** The process, or at least its account; empty if neither is known. */
+  /**
+   * Describes the process, or at least its account. Empty if neither is known.
+   */
   public static Optional<String> of(int port) {
     String wanted = String.format(Locale.ROOT, ":%04X", port);
     for (String table : List.of("tcp", "tcp6")) {
@@ -34,7 +35,7 @@ public final class PortOwner {
           }
         }
       } catch (IOException e) {
-        return Optional.empty(); // another system than Linux
+        return Optional.empty(); // not Linux
       }
     }
     return Optional.empty();
@@ -62,12 +63,14 @@ public final class PortOwner {
         }
       }
     } catch (IOException e) {
-      return false; // another account's, or it has just ended
+      return false; // the process belongs to another account or has just exited
     }
     return false;
   }
 
-  /** Without its arguments, which may have secrets. */
+  /**
+   * Describes a process without its arguments, which may contain secrets.
+   */
   private static String describe(long pid) {
     String program =
         ProcessHandle.of(pid)

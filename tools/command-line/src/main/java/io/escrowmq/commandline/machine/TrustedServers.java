@@ -19,8 +19,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Servers that are believed over TLS: one that shows a given certificate, by whatever address it is
- * reached, and one whose certificate a given one has signed, under its own name.
+ * Trusts two kinds of TLS server: a server that presents one of the given certificates, at any address, and a server whose certificate is signed by one of them and matches its host name.
  */
 public final class TrustedServers extends X509ExtendedTrustManager {
 
@@ -32,7 +31,9 @@ public final class TrustedServers extends X509ExtendedTrustManager {
     this.signedByThem = signedByThem;
   }
 
-  /** For connections to those servers only, whose certificates are in a PEM file. */
+  /**
+   * Returns a context that trusts only the certificates in a PEM file.
+   */
   public static SSLContext of(Path file) throws IOException, GeneralSecurityException {
     try (InputStream text = Files.newInputStream(file)) {
       return of(CertificateFactory.getInstance("X.509").generateCertificates(text));
@@ -100,7 +101,7 @@ public final class TrustedServers extends X509ExtendedTrustManager {
   }
 
   private static CertificateException noServer() {
-    return new CertificateException("this side only asks servers");
+    return new CertificateException("this trust manager does not verify client certificates");
   }
 
   @Override

@@ -1,6 +1,5 @@
 /**
- * What this machine tells about itself and about a server on it, without asking the server: its
- * disk, ports and certificates, and the files that an installation or a running server left.
+ * Inspection of this machine and a local server without contacting the server: disk, ports, certificates, and the files left by an installation or a running server.
  */
 @NullMarked
 package io.escrowmq.commandline.machine;

@@ -24,18 +24,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * One check, from the empty schema to the empty schema. Tests run on a thread of their own; the
- * caller's thread watches the time and the end of the JVM, and cleans up whatever became of them.
+ * Runs one check, which starts and ends with an empty schema. The tests run on a separate thread. The caller's thread watches the time limit and JVM shutdown, and cleans up regardless of how the tests ended.
  */
 final class Check {
 
   private static final Duration LOOK = Duration.ofMillis(100);
   private static final Duration PROGRESS = Duration.ofSeconds(30);
 
-  /** For a test to end by itself after it was interrupted. */
+  /**
+   * How long a test may take to end after it was interrupted.
+   */
   private static final Duration GRACE = Duration.ofSeconds(20);
 
-  /** How long the end of the JVM waits until the schema is empty. */
+  /**
+   * How long JVM shutdown waits for the schema to be emptied.
+   */
   private static final Duration LONGEST_CLEANING = Duration.ofMinutes(10);
 
   private static final int ROUND_TRIPS = 21;
@@ -49,9 +52,8 @@ final class Check {
   private volatile String doing = "making the tables";
 
   /**
-   * What to run.
-   *
-   * @param limit after which no test goes on
+   * The plan of a check.
+   * @param limit the time after which the tests are stopped
    * @param measure how long each rate is measured
    */
   record Plan(List<String> suites, Duration limit, Duration measure) {}
@@ -64,9 +66,8 @@ final class Check {
   }
 
   /**
-   * Removes what a killed check left, and says what is there now.
-   *
-   * @throws CheckFailure if no check has left anything, or it lives
+   * Removes the tables that a killed check left, and describes the schema's state.
+   * @throws CheckFailure if the schema has contents that no check left, or that check is still running
    */
   static String clean(CheckedSchema schema, PrintWriter progress) {
     SortedSet<String> found = schema.everything();
@@ -82,9 +83,8 @@ final class Check {
   }
 
   /**
-   * Runs the check and reports it; true if it passed.
-   *
-   * @throws CheckFailure if it cannot begin
+   * Runs the check and reports it. Returns true if it passed.
+   * @throws CheckFailure if the check cannot start
    */
   boolean run() {
     requireTemporaryFolder();
@@ -95,7 +95,8 @@ final class Check {
         Notes notes = Notes.begin()) {
       return run(claim, notes);
     } finally {
-      // The hook stays: it cannot be removed once the JVM ends, and now it waits for nothing.
+      // The hook stays registered: it cannot be removed during shutdown, and from here on it
+      // returns immediately.
       ended.countDown();
     }
   }
@@ -198,7 +199,7 @@ final class Check {
     doing = "measuring rates";
     long began = time.nanos();
     if (used) {
-      // Deleted rows of the tests would slow the engine down.
+      // The rows that the tests deleted would slow down the engine.
       stores.closeAll();
       Set<Mishap> _ = tables.make();
     }
@@ -220,8 +221,7 @@ final class Check {
   }
 
   /**
-   * What was stopped has neither passed nor failed. Ctrl-C also ends a test's child process, so the
-   * test may end before the watching thread has looked.
+   * Throws if the check was stopped, because a stopped test has neither passed nor failed. Ctrl-C also ends a test's child process, so the test may end before the watching thread has noticed the signal.
    */
   private void requireRunning(CheckedStores stores) {
     if (signalled) {
@@ -258,7 +258,9 @@ final class Check {
     return OwnCommand.in(failure.getMessage() + "\n    " + failure.remedy());
   }
 
-  /** Returns when the tests have ended, or were given up. */
+  /**
+   * Returns when the tests have ended or were abandoned.
+   */
   private void watch(Thread tests, CheckedStores stores) {
     if (endsByItself(tests) && !stores.isStopped()) {
       return;
@@ -277,7 +279,9 @@ final class Check {
     }
   }
 
-  /** Shows progress meanwhile; false as soon as the tests have to be stopped. */
+  /**
+   * Waits for the tests and shows progress. Returns false as soon as the tests must be stopped.
+   */
   private boolean endsByItself(Thread tests) {
     long began = time.nanos();
     Duration next = PROGRESS;
@@ -304,7 +308,8 @@ final class Check {
     try {
       return tests.join(patience);
     } catch (InterruptedException _) {
-      // Taken as a wish to stop. The flag stays clear: the schema is still to be emptied.
+      // Treated as a request to stop. The interrupt flag stays clear, because the schema must still
+      // be emptied.
       signalled = true;
       return false;
     }

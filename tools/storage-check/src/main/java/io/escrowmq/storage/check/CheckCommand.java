@@ -20,7 +20,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
-/** {@code mq storage check}: what is typed, and the exit code. */
+/**
+ * The command {@code mq storage check}: its options and its exit code.
+ */
 @Command(
     name = "mq storage check",
     description = {
@@ -79,7 +81,9 @@ final class CheckCommand implements Callable<Integer> {
   @SuppressWarnings("UnusedVariable") // Read by picocli.
   private boolean help;
 
-  /** Taken here, because picocli would repeat them, and one may be a password. */
+  /**
+   * Captured here because picocli would echo them, and one may be a password.
+   */
   @Unmatched private List<String> unmatched = new ArrayList<>();
 
   private final TimeSource time;

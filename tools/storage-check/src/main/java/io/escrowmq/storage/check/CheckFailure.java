@@ -2,7 +2,9 @@ package io.escrowmq.storage.check;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why a check cannot begin or go on, and what to do about it. */
+/**
+ * The reason why a check cannot start or continue, with a remedy.
+ */
 final class CheckFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

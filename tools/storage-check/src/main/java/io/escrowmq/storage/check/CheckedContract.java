@@ -10,7 +10,9 @@ import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
 import org.junit.platform.engine.support.store.Namespace;
 import org.junit.platform.launcher.LauncherSession;
 
-/** Every suite of the kit, for the engine that the session of the launcher holds. */
+/**
+ * All suites of the kit, run against the engine in the launcher's session.
+ */
 @ExtendWith(CheckedContract.FromSession.class)
 final class CheckedContract extends WholeContract {
 
@@ -20,7 +22,9 @@ final class CheckedContract extends WholeContract {
     this.engine = engine;
   }
 
-  /** The tests that the session runs from now on get this engine. */
+  /**
+   * Sets the engine for the tests that the session runs from now on.
+   */
   static void use(LauncherSession session, CheckedEngine engine) {
     session.getStore().put(Namespace.GLOBAL, CheckedEngine.class, engine);
   }

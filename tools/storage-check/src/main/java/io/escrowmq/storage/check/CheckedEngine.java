@@ -10,18 +10,23 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The engine as one run of one test sees it. A schema has room for one store, and some tests need
- * two: the other one is then of the same engine on H2, in the test's directory. Thread-safe.
+ * The engine for one run of one test. A schema holds only one store, but some tests need two. The other store then uses the same engine on H2, in the test's directory. Thread-safe.
  */
 final class CheckedEngine implements EngineUnderTest {
 
   private static final String NO_FILES = "about an engine's own files and disk; this one has none";
 
-  /** Which store of a test is in the checked schema. */
+  /**
+   * Identifies which of a test's stores is in the checked schema.
+   */
   enum Place {
-    /** The one that every test begins with. */
+    /**
+     * The store with which every test begins.
+     */
     FIRST,
-    /** The one that a test copies into, or has a process write that it kills. */
+    /**
+     * The store that a test copies into, or that is written by a process that the test kills.
+     */
     SECOND
   }
 
@@ -51,7 +56,9 @@ final class CheckedEngine implements EngineUnderTest {
     return Map.of("url", "jdbc:h2:file:" + file, "retention-interval-ms", "0");
   }
 
-  /** True if the test has asked for this store. */
+  /**
+   * Whether the test has requested this store.
+   */
   synchronized boolean used(Place place) {
     return places.containsValue(place);
   }
@@ -68,7 +75,8 @@ final class CheckedEngine implements EngineUnderTest {
     return true;
   }
 
-  // A test that asks one of the following would end at a "no", and count as passed.
+  // A test that calls one of the following methods would end early on "false" and count as passed,
+  // so it is aborted instead.
 
   @Override
   public boolean watchesDisk() {

@@ -9,12 +9,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The one schema that the URL names, or on MariaDB the database. */
+/**
+ * The single schema that the URL names or, on MariaDB, the database.
+ */
 record CheckedSchema(Database database, String name) {
 
   private static final int MOST_NAMED = 5;
 
-  /** Not information_schema, which hides the tables of other owners. Indexes go with tables. */
+  /**
+   * Avoids information_schema, which hides the tables of other owners. Indexes are omitted because they belong to tables.
+   */
   private static final String POSTGRESQL_TABLES =
       "select c.relname from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid ="
           + " c.relnamespace where n.nspname = ? and c.relkind not in ('i', 'I')";
@@ -28,8 +32,7 @@ record CheckedSchema(Database database, String name) {
       "select routine_name from information_schema.routines where routine_schema = ?";
 
   /**
-   * Asks the database where its sessions are.
-   *
+   * Queries the current schema of the database's sessions.
    * @throws CheckFailure if that is not the schema of the URL
    */
   static CheckedSchema find(Database database) {
@@ -78,12 +81,16 @@ record CheckedSchema(Database database, String name) {
             "Create it: create schema " + name + " authorization USER;");
   }
 
-  /** Its tables, views and sequences. */
+  /**
+   * Returns the schema's tables, views and sequences.
+   */
   SortedSet<String> tables() {
     return names(database.target().isMariaDb() ? MARIADB_TABLES : POSTGRESQL_TABLES);
   }
 
-  /** The same, and its functions. */
+  /**
+   * Returns the schema's tables, views, sequences and functions.
+   */
   SortedSet<String> everything() {
     SortedSet<String> all = tables();
     all.addAll(names(database.target().isMariaDb() ? MARIADB_ROUTINES : POSTGRESQL_ROUTINES));
@@ -98,7 +105,9 @@ record CheckedSchema(Database database, String name) {
     return new TreeSet<>(names);
   }
 
-  /** The first of these names, and how many more there are. */
+  /**
+   * Returns the first few names, and the number of the remaining ones.
+   */
   static String some(Collection<String> names) {
     String first = names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
     return names.size() > MOST_NAMED

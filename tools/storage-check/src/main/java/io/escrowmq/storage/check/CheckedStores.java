@@ -12,8 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The jdbc engine, for stores in the checked schema: it keeps servers out of them, and knows which
- * are open. Stores elsewhere are opened as ever. Thread-safe.
+ * The jdbc engine for stores in the checked schema. It keeps servers out of those stores, and tracks which are open. Other stores are opened normally. Thread-safe.
  */
 final class CheckedStores implements StorageProvider {
 
@@ -52,12 +51,16 @@ final class CheckedStores implements StorageProvider {
     return guarded;
   }
 
-  /** An open store would write into the tables of the next test. */
+  /**
+   * Closes all stores, because an open store would write into the tables of the next test.
+   */
   void closeAll() {
     open.forEach(Storage::close);
   }
 
-  /** None is opened from now on. */
+  /**
+   * Prevents any further store from being opened.
+   */
   void stop() {
     stopped = true;
   }

@@ -13,9 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The right of one check to a schema: it made the table {@code mq_check} there while there was
- * nothing else. Only one can make a table, on every database and without locks. The table's row
- * counts up while the check lives, so others can tell it from one that was killed.
+ * The exclusive claim of one check to a schema. The check creates the table {@code mq_check} while the schema is otherwise empty; only one client can create a table, on every database and without locks. A heartbeat increments the table's row while the check runs, so that others can tell it from a killed check.
  */
 final class Claim implements AutoCloseable {
 
@@ -24,7 +22,9 @@ final class Claim implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Claim.class);
   private static final long BEAT_MS = 500;
 
-  /** A check that has not counted for so long is gone. */
+  /**
+   * A check without a heartbeat for this long counts as dead.
+   */
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final CheckedSchema schema;
@@ -45,9 +45,8 @@ final class Claim implements AutoCloseable {
   }
 
   /**
-   * Takes a schema that is empty.
-   *
-   * @throws CheckFailure if it is not; it is then as it was
+   * Claims an empty schema.
+   * @throws CheckFailure if the schema is not empty, in which case it is left unchanged
    */
   static Claim take(CheckedSchema schema) {
     requireEmpty(schema, schema.everything());
@@ -64,7 +63,7 @@ final class Claim implements AutoCloseable {
     }
     Claim claim = new Claim(schema);
     try {
-      // So may a server.
+      // A server may also have been faster.
       SortedSet<String> others = schema.tables();
       others.remove(TABLE);
       requireEmpty(schema, others);
@@ -77,9 +76,8 @@ final class Claim implements AutoCloseable {
   }
 
   /**
-   * Takes the schema of a check that was killed. Takes some seconds.
-   *
-   * @throws CheckFailure if that check lives
+   * Takes over the schema of a killed check, which takes a few seconds.
+   * @throws CheckFailure if that check is still running
    */
   static Claim inherit(CheckedSchema schema) {
     Optional<Row> seen = read(schema);
@@ -114,7 +112,9 @@ final class Claim implements AutoCloseable {
     }
   }
 
-  /** False if the table of this name is somebody else's. */
+  /**
+   * Whether the table with this name is the claim of a check, and not an unrelated table.
+   */
   static boolean isClaim(CheckedSchema schema) {
     String query =
         "select count(*) = 2 from information_schema.columns where table_schema = ? and table_name = ? and column_name in ('holder', 'beat')";
@@ -168,9 +168,8 @@ final class Claim implements AutoCloseable {
   }
 
   /**
-   * Comes before anything is deleted.
-   *
-   * @throws CheckFailure if this check was silent for so long that somebody took it for killed
+   * Verifies the claim. Must be called before anything is deleted.
+   * @throws CheckFailure if this check missed its heartbeats for so long that another check took over the schema
    */
   void require() {
     if (!read(schema).map(Row::holder).equals(Optional.of(holder))) {
@@ -181,13 +180,17 @@ final class Claim implements AutoCloseable {
     }
   }
 
-  /** Gives the schema up; the last thing that a check does to it. */
+  /**
+   * Releases the schema. This is the check's last action on it.
+   */
   void release() {
     close();
     schema.database().execute("drop table if exists " + TABLE);
   }
 
-  /** Only stops counting: the table says that something is left to be removed. */
+  /**
+   * Only stops the heartbeat. The table remains as a sign that something must still be removed.
+   */
   @Override
   public void close() {
     heart.shutdown();

@@ -17,21 +17,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A session for the check's own statements, set up like that of the engine's writer. What the
- * database rolls back in favour of others is done again, and so is what met a lost connection.
- * Thread-safe.
+ * A session for the check's own statements, configured like that of the engine's writer. Work is retried after a rollback in favor of another transaction, and after a lost connection. Thread-safe.
  */
 final class Database implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
-  /** A distributed database may take long to drop a table. */
+  /**
+   * The network timeout. A distributed database may take a long time to drop a table.
+   */
   private static final int ANSWER_MS = 120_000;
 
   private static final long AGAIN_FOR_NS = TimeUnit.SECONDS.toNanos(20);
   private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** MariaDB's numbers: no right to the database, wrong password, no right to a table. */
+  /**
+   * MariaDB's error codes: no access to the database, wrong password, no access to a table.
+   */
   private static final Set<Integer> DENIED_CODES = Set.of(1044, 1045, 1142);
 
   private static final int UNKNOWN_DATABASE_CODE = 1049;
@@ -48,9 +50,8 @@ final class Database implements AutoCloseable {
   }
 
   /**
-   * Connects, without waiting for a database that is not there.
-   *
-   * @throws CheckFailure if it cannot be reached, or the engine does not run on it
+   * Connects, without waiting for an unavailable database.
+   * @throws CheckFailure if the database is unreachable, or the engine does not support it
    */
   static Database connect(Target target, TimeSource time) {
     Connections connections = new Connections(target.options());
@@ -70,7 +71,7 @@ final class Database implements AutoCloseable {
       return new CheckFailure(
           ExitCode.NOT_FOUND, message, "Create the database, or correct its name in --url.", e);
     }
-    // PostgreSQL's driver says 08004 if it is asked for a password and has none.
+    // PostgreSQL's driver reports 08004 if the server requests a password and none is configured.
     if (isDenied(e) || (!target.isMariaDb() && "08004".equals(e.getSQLState()))) {
       return new CheckFailure(
           ExitCode.NO_PERMISSION,
@@ -90,7 +91,9 @@ final class Database implements AutoCloseable {
         || DENIED_CODES.contains(e.getErrorCode());
   }
 
-  /** One more session, for another thread. */
+  /**
+   * Returns an additional session, for another thread.
+   */
   Database another() {
     return new Database(target, connections, time);
   }
@@ -103,17 +106,23 @@ final class Database implements AutoCloseable {
     return time;
   }
 
-  /** The name of the engine's dialect for this database. */
+  /**
+   * Returns the name of the engine's dialect for this database.
+   */
   String dialect() {
     return connections.dialect().vendor();
   }
 
-  /** Executes a statement by itself, such as a definition. */
+  /**
+   * Executes a single statement, such as DDL.
+   */
   void execute(String statement) {
     int _ = run(statement, session -> session.execute(statement));
   }
 
-  /** Makes a table that is not there yet, and that a cluster of MariaDB replicates. */
+  /**
+   * Creates a new table, of a kind that a MariaDB cluster replicates.
+   */
   void create(String table, String columns) {
     execute(
         "create table "
@@ -124,16 +133,17 @@ final class Database implements AutoCloseable {
             + (target.isMariaDb() ? " engine = InnoDB" : ""));
   }
 
-  /** As {@link #run}, all or nothing. */
+  /**
+   * Like {@link #run}, but in one transaction.
+   */
   <T> T inTransaction(String what, HandleCallback<T, SQLException> work) {
     return run(what, session -> session.inTransaction(work));
   }
 
   /**
-   * Executes statements, each of which commits.
-   *
-   * @param what they are for, to follow "the database failed to"
-   * @throws CheckFailure if the database refuses, or fails for too long
+   * Executes statements in auto-commit mode.
+   * @param what their purpose, worded to follow "the database failed to"
+   * @throws CheckFailure if the database rejects them, or keeps failing for too long
    */
   synchronized <T> T run(String what, HandleCallback<T, SQLException> work) {
     long began = time.nanos();
@@ -141,7 +151,7 @@ final class Database implements AutoCloseable {
       try {
         return work.withHandle(handle());
       } catch (SQLException | JdbiException e) {
-        // Which also ends a transaction that was begun.
+        // Closing also ends any open transaction.
         close();
         SqlFailure kind = SqlFailure.of(e);
         boolean passing = kind == SqlFailure.RETRY || kind == SqlFailure.LOST;
@@ -187,7 +197,7 @@ final class Database implements AutoCloseable {
         open.close();
       }
     } catch (JdbiException e) {
-      LOG.warn("the end of a session was not heard: {}", SqlFailure.firstLine(e));
+      LOG.warn("a session could not be closed: {}", SqlFailure.firstLine(e));
     }
   }
 }

@@ -21,13 +21,19 @@ import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** Runs the tests of the contract kit one by one, each on empty tables. Used by one thread. */
+/**
+ * Runs the tests of the contract kit one at a time, each on empty tables. Not thread-safe.
+ */
 final class Kit implements AutoCloseable {
 
-  /** Its first store lies idle: the killed process writes the second. */
+  /**
+   * The first store of this suite is unused, because the killed process writes the second.
+   */
   private static final String CRASH = "Crash";
 
-  /** Tests that cannot be told from the questions they ask, by their methods. */
+  /**
+   * The tests that are skipped by method name, because the engine's capability queries cannot identify them.
+   */
   private static final Map<String, String> LEFT_OUT =
       Map.of(
           "nothingIsClaimedThatNoSuiteProves",
@@ -35,7 +41,9 @@ final class Kit implements AutoCloseable {
           "whatForgetsEverythingClaimsNothing",
           "about engines that keep nothing");
 
-  /** Each step is some round trips, so there are fewer than for an engine with files. */
+  /**
+   * Smaller test sizes than for an engine with files, because each step takes several round trips.
+   */
   private static final Map<String, String> SIZES =
       Map.of(
           "escrowmq.kit.queues", "10000",
@@ -44,10 +52,14 @@ final class Kit implements AutoCloseable {
 
   private final LauncherSession session = LauncherFactory.openSession();
 
-  /** A method of a suite. */
+  /**
+   * A test method of a suite.
+   */
   record Case(String suite, String method, UniqueId id) {
 
-    /** As a sentence: {@code Hold: a repeated hold changes nothing}. */
+    /**
+     * Returns the test's name as a sentence: {@code Hold: a repeated hold changes nothing}.
+     */
     String title() {
       return suite + ": " + method.replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
     }
@@ -57,7 +69,9 @@ final class Kit implements AutoCloseable {
     SIZES.forEach(System.getProperties()::putIfAbsent);
   }
 
-  /** The tests of these suites, by suite. */
+  /**
+   * Returns the tests of these suites, sorted by suite.
+   */
   List<Case> cases(List<String> suites) {
     TestPlan plan =
         session
@@ -78,8 +92,7 @@ final class Kit implements AutoCloseable {
   }
 
   /**
-   * Runs a test. One with two stores runs twice, so that each of them has been the checked one.
-   *
+   * Runs a test. A test with two stores runs twice, so that each store is in the checked schema once.
    * @throws CheckFailure if the tables cannot be emptied
    */
   Result run(Case test, StoreTables tables, CheckedStores stores) {
@@ -135,7 +148,7 @@ final class Kit implements AutoCloseable {
   private static LauncherDiscoveryRequest request(DiscoverySelector selector) {
     return LauncherDiscoveryRequestBuilder.request()
         .selectors(selector)
-        // Nothing outside may let tests run side by side on the same tables.
+        // External configuration must not make tests run in parallel on the same tables.
         .enableImplicitConfigurationParameters(false)
         .configurationParameter("junit.jupiter.execution.timeout.default", "15 m")
         .build();

@@ -6,8 +6,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Takes what tests and engine print, such as seeds and warnings, in place of standard output and
- * standard error. Thread-safe.
+ * Captures the output of the tests and the engine, such as seeds and warnings, in place of standard output and standard error. Thread-safe.
  */
 final class Notes extends OutputStream {
 
@@ -19,7 +18,9 @@ final class Notes extends OutputStream {
 
   private Notes() {}
 
-  /** Takes everything until it is closed. */
+  /**
+   * Starts capturing, until the instance is closed.
+   */
   static Notes begin() {
     Notes notes = new Notes();
     PrintStream stream = new PrintStream(notes, true, StandardCharsets.UTF_8);
@@ -38,7 +39,9 @@ final class Notes extends OutputStream {
     taken.write(bytes, from, Math.min(length, MOST_BYTES - taken.size()));
   }
 
-  /** The beginning of what was printed since the last call. */
+  /**
+   * Returns the beginning of the output since the last call.
+   */
   synchronized String take() {
     String text = taken.toString(StandardCharsets.UTF_8);
     taken.reset();

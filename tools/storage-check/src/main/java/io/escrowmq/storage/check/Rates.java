@@ -28,8 +28,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
- * Measures the engine and a bare insert loop in turns, so that both meet the same load of others.
- * Every write is durable. Used by one thread.
+ * Measures the engine and a bare insert loop in alternating rounds, so that both see the same background load. Every write is durable. Not thread-safe.
  */
 final class Rates {
 
@@ -40,7 +39,9 @@ final class Rates {
   private static final int IN_FLIGHT = 1000;
   private static final int TURNS = 3;
 
-  /** Bounds the room that a fast database needs. */
+  /**
+   * Limits the space that a fast database needs.
+   */
   private static final int MOST_A_TURN = 100_000;
 
   private static final int QUEUES = 8;
@@ -54,10 +55,14 @@ final class Rates {
   private long rows;
   private long messages;
 
-  /** What the engine does in a second, and the bare loop that it is compared with. */
+  /**
+   * The engine's rate per second, and the rate of the bare loop with which it is compared.
+   */
   record Rate(String load, double engine, double bare, String bareLoad) {}
 
-  /** Writes for a turn, and answers how many. */
+  /**
+   * A workload that writes for one round, with its accumulated count and time.
+   */
   private static final class Load {
     private final LongUnaryOperator writeSince;
     private long count;
@@ -72,7 +77,9 @@ final class Rates {
     }
   }
 
-  /** With the time that each load is measured for. */
+  /**
+   * Creates a benchmark that measures each workload for the given time.
+   */
   Rates(Database database, CheckedStores stores, Duration each) {
     this.database = database;
     this.stores = stores;
@@ -80,7 +87,9 @@ final class Rates {
     this.turnNs = each.toNanos() / TURNS;
   }
 
-  /** Measures on tables that are empty; fails if the store lacks what it acknowledged. */
+  /**
+   * Measures on empty tables. Fails if the store lacks messages that it acknowledged.
+   */
   List<Rate> measure() {
     String body = database.target().isMariaDb() ? "varbinary(" + BODY_BYTES + ")" : "bytea";
     database.create(TABLE, "id bigint not null primary key, body " + body + " not null");
@@ -120,7 +129,7 @@ final class Rates {
   }
 
   private void inTurns(List<Load> loads) {
-    // The first turn warms the JVM and the database up.
+    // The first round warms up the JVM and the database.
     for (int turn = 0; turn <= TURNS; turn++) {
       for (Load load : loads) {
         long began = time.nanos();
@@ -183,7 +192,9 @@ final class Rates {
     return storage.write(WriteBatch.of(new Mutation.Append(queue, message(queue))));
   }
 
-  /** A half message, and its commit when it is durable. */
+  /**
+   * Writes a half message, and commits it once it is durable.
+   */
   private CompletionStage<WriteReceipt> transact(Storage storage) {
     QueueId queue = queue(messages++);
     HoldId id = new HoldId(bodies.nextLong(), messages);
@@ -203,7 +214,9 @@ final class Rates {
     return SampleMessages.builder(queue, "").body(body()).build();
   }
 
-  /** One that no database can compress. */
+  /**
+   * Returns a random body, which no database can compress.
+   */
   private byte[] body() {
     byte[] body = new byte[BODY_BYTES];
     bodies.nextBytes(body);

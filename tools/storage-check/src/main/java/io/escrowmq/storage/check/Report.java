@@ -22,8 +22,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a check says: the essentials as they become known, and at the end a file with the same and
- * every test's details. Thread-safe.
+ * The report of a check: prints the main results as they become known, and finally writes a file with those and the details of every test. Thread-safe.
  */
 final class Report {
 
@@ -40,7 +39,9 @@ final class Report {
 
   private record Entry(String suite, String title, Result result, long nanos) {}
 
-  /** With the file that was asked for, if any. */
+  /**
+   * Creates a report that is written to the given file, if there is one.
+   */
   Report(PrintWriter out, PrintWriter err, @Nullable Path file, Target target) {
     this.out = out;
     this.err = err;
@@ -49,9 +50,8 @@ final class Report {
   }
 
   /**
-   * Makes the file now, so that no check runs for an hour in vain.
-   *
-   * @throws CheckFailure if it cannot be written
+   * Creates the file up front, so that a check does not run for an hour and then fail to save its report.
+   * @throws CheckFailure if the file cannot be written
    */
   synchronized void begin(Instant now) {
     if (file == null) {
@@ -70,7 +70,9 @@ final class Report {
     say("  %-11s %s", name, value);
   }
 
-  /** Only for whoever waits. */
+  /**
+   * Prints progress, which is not part of the report.
+   */
   void progress(String text) {
     err.println(text);
   }
@@ -79,7 +81,9 @@ final class Report {
     entries.add(new Entry(suite, title, result, nanos));
   }
 
-  /** The line of a suite whose tests were added. */
+  /**
+   * Prints the summary line of a suite whose tests were added.
+   */
   synchronized void suite(String suite, int planned) {
     List<Entry> own = entries.stream().filter(entry -> entry.suite().equals(suite)).toList();
     if (own.size() == entries.size()) {
@@ -102,11 +106,10 @@ final class Report {
   }
 
   /**
-   * Says what did not pass and the verdict, and writes the file.
-   *
-   * @param problems what kept the check from ending as planned
-   * @param schema in what state it was left
-   * @return true if tests passed, and every test that applies did
+   * Prints the tests that did not pass and the verdict, and writes the file.
+   * @param problems the problems that kept the check from ending as planned
+   * @param schema the state in which the schema was left
+   * @return true if at least one test passed, and every applicable test did
    */
   synchronized boolean end(Check.Plan plan, int planned, List<String> problems, String schema) {
     failures();
@@ -200,7 +203,7 @@ final class Report {
   }
 
   private void say(String format, Object... values) {
-    // A test that did not end when it was told to may still speak.
+    // A test that did not stop when it was interrupted may still report.
     if (!ended) {
       String line = target.hide(String.format(Locale.ROOT, format, values));
       out.println(line);

@@ -5,10 +5,9 @@ import java.io.StringWriter;
 import java.util.Objects;
 
 /**
- * How a test ended.
- *
- * @param reason one line; empty if it passed
- * @param details what helps to find the cause: the stack, a seed, the engine's warnings
+ * The result of a test.
+ * @param reason one line; empty if the test passed
+ * @param details information for finding the cause: the stack trace, a seed, the engine's warnings
  */
 record Result(Verdict verdict, String reason, String details) {
 
@@ -19,7 +18,9 @@ record Result(Verdict verdict, String reason, String details) {
   enum Verdict {
     PASSED,
     FAILED,
-    /** It says nothing about a database. */
+    /**
+     * The test does not apply to a database.
+     */
     LEFT_OUT
   }
 
@@ -27,7 +28,9 @@ record Result(Verdict verdict, String reason, String details) {
     return new Result(Verdict.LEFT_OUT, reason, "");
   }
 
-  /** With the failure's own words, and those of its deepest cause: often the database's. */
+  /**
+   * Returns a failure with the exception's message and that of its root cause, which is often the database's.
+   */
   static Result failed(Throwable failure) {
     StringWriter stack = new StringWriter();
     failure.printStackTrace(new PrintWriter(stack));

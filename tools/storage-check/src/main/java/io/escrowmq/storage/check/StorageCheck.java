@@ -25,7 +25,9 @@ public final class StorageCheck {
     return Cli.run(new CheckCommand(TimeSource.system()), out, withoutPasswords(err), args);
   }
 
-  /** A complaint about an argument repeats it. Where a password ends, nobody knows. */
+  /**
+   * Masks passwords, because an error about an argument echoes it. The end of a password is unknown, so the rest of the line is masked.
+   */
   private static PrintWriter withoutPasswords(PrintWriter err) {
     return new PrintWriter(err, true) {
       @Override

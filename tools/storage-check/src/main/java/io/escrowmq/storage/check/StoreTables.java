@@ -26,16 +26,13 @@ import java.util.stream.Stream;
 import org.jdbi.v3.core.Handle;
 
 /**
- * The engine's tables in the checked schema. The engine makes them, as it does for a server. They
- * are then emptied for each test, because a distributed database takes seconds to make one.
- *
- * <p>A server that is started on the schema by mistake is kept out: by the engine while the check
- * has the store open, and otherwise by the mark of an unfinished copy. One that gets in all the
- * same is known by its secret, and nothing is deleted from then on. Thread-safe.
+ * The engine's tables in the checked schema. The engine creates them, as it does for a server. They are then emptied for each test instead of being created again, because a distributed database takes seconds to create a table. <p>A server that is started on the schema by mistake is kept out by the engine while the check has the store open, and otherwise by the marker of an unfinished copy. A server that gets in anyway is detected by its secret, and nothing is deleted from then on. Thread-safe.
  */
 final class StoreTables {
 
-  /** Tables of the engine that are not part of a store's contents, in the order of dropping. */
+  /**
+   * The engine's tables that are not part of a store's contents, in the order in which they are dropped.
+   */
   private static final List<String> VERSIONS = List.of("mq_flyway_history", "mq_schema");
 
   private static final Pattern CREATE =
@@ -69,7 +66,9 @@ final class StoreTables {
     }
   }
 
-  /** Has the engine make them anew; answers what it says that a durable write survives here. */
+  /**
+   * Has the engine create the tables again. Returns the failures that a durable write survives, according to the engine.
+   */
   synchronized Set<Mishap> make() {
     if (removed) {
       throw new CancellationException("the check has ended");
@@ -93,7 +92,9 @@ final class StoreTables {
     return survives;
   }
 
-  /** Makes them what they were before any store was opened. None is open. */
+  /**
+   * Resets the tables to their state before any store was opened. No store may be open.
+   */
   synchronized void empty() {
     if (!withPartitions().equals(asMade)) {
       // The engine has added or dropped partitions.
@@ -121,12 +122,16 @@ final class StoreTables {
         .collect(Collectors.toSet());
   }
 
-  /** Before the store is closed. */
+  /**
+   * Adds the marker that keeps servers out. Called before the store is closed.
+   */
   void keepServersOut() {
     boolean _ = database.inTransaction("mark the store", this::addMark);
   }
 
-  /** False if a test has left a mark of its own, which does the same. */
+  /**
+   * Returns false if a test has left its own marker, which has the same effect.
+   */
   private boolean addMark(Handle handle) {
     if (has(handle, CopyMark.TABLE)) {
       return false;
@@ -141,15 +146,19 @@ final class StoreTables {
     return true;
   }
 
-  /** After the store was opened: tests expect nothing in it but what they wrote. */
+  /**
+   * Removes the marker after the store was opened, because tests expect only their own data in the store.
+   */
   void removeMark() {
-    // The engine gives no row the version 0.
+    // The engine never assigns the version 0 to a row.
     String delete = "delete from mq_row where table_name = ? and version = 0";
     int _ =
         database.run("remove the store's mark", handle -> handle.execute(delete, CopyMark.TABLE));
   }
 
-  /** True if a server has made this store its own. */
+  /**
+   * Whether a server has taken over this store.
+   */
   boolean belongToServer() {
     return schema.tables().contains("mq_row")
         && database.run("read mq_row", handle -> has(handle, ServerSecret.TABLE));
@@ -176,13 +185,17 @@ final class StoreTables {
         .one();
   }
 
-  /** Drops them for good. Waits until they are made, if that is under way. */
+  /**
+   * Drops the tables permanently. Waits if they are being created.
+   */
   synchronized void remove() {
     removed = true;
     drop();
   }
 
-  /** Drops those that are there, by their names and with nothing that others built upon them. */
+  /**
+   * Drops the existing tables by name, without cascading to objects that others built on them.
+   */
   private void drop() {
     claim.require();
     if (belongToServer()) {
@@ -192,7 +205,8 @@ final class StoreTables {
     views.stream()
         .filter(there::contains)
         .forEach(view -> database.execute("drop view if exists " + view));
-    // The version goes last: until then no server makes tables of its own here.
+    // The version table is dropped last, because no server creates its own tables here while it
+    // exists.
     Stream.concat(contents.stream(), VERSIONS.stream())
         .filter(there::contains)
         .forEach(table -> database.execute("drop table if exists " + table));

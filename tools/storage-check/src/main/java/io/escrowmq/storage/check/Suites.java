@@ -6,7 +6,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The names of what can be run: the suites of the kit, then the measurement. */
+/**
+ * The names of the runnable suites: those of the kit, followed by the benchmark.
+ */
 final class Suites implements Iterable<String> {
 
   static final String RATES = "Rates";
@@ -19,10 +21,9 @@ final class Suites implements Iterable<String> {
   }
 
   /**
-   * What is left by two lists of names, whose case does not matter.
-   *
-   * @param only empty for all
-   * @throws IllegalArgumentException if a name is unknown, or nothing is left
+   * Returns the suites that two case-insensitive lists of names select.
+   * @param only empty for all suites
+   * @throws IllegalArgumentException if a name is unknown, or no suite remains
    */
   static List<String> chosen(List<String> only, List<String> skip) {
     List<String> chosen = new ArrayList<>(all());

@@ -15,26 +15,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The place that is checked, and how the engine is set up for it.
- *
- * @param given the engine's options as a server with the same settings would have them
+ * The database to check, and the engine's configuration for it.
+ * @param given the engine's options, as a server with the same settings would have them
  */
 record Target(Map<String, String> given) {
 
-  /** Of the engine's settings. */
+  /**
+   * The prefix of the engine's settings.
+   */
   static final String PREFIX = "storage.jdbc.";
 
   private static final String SCHEMA = "currentSchema";
   private static final Pattern SECRET = Pattern.compile("(?i).*(password|secret|pwd).*");
 
-  /** To hide a shorter one would show it: its letters are part of other words. */
+  /**
+   * Shorter passwords are not masked: their letters occur in other words, so masking would reveal them.
+   */
   private static final int SHORTEST_HIDDEN = 8;
 
   /**
-   * Reads what was typed.
-   *
-   * @param settings {@code KEY=VALUE} each
-   * @throws IllegalArgumentException if it names no single schema, or a setting is of no use here
+   * Parses the command line's values.
+   * @param settings each in the form {@code KEY=VALUE}
+   * @throws IllegalArgumentException if the URL does not name exactly one schema, or a setting does not apply here
    */
   static Target of(String url, List<String> settings) {
     settings.forEach(Target::requireUseful);
@@ -84,7 +86,8 @@ record Target(Map<String, String> given) {
       throw new IllegalArgumentException(
           "H2 is for development and needs no check: --url wants jdbc:postgresql: or jdbc:mariadb:");
     }
-    // With a second schema in the path, the engine would take the tables of a store there.
+    // With a second schema in the search path, the engine would use the tables of a store in that
+    // schema.
     if (!isMariaDb() && (schema().isBlank() || schema().matches(".*(,|\\$user).*"))) {
       throw new IllegalArgumentException(
           "--url has to name one schema, as in jdbc:postgresql://db:5432/bank?currentSchema=mq_check");
@@ -103,26 +106,27 @@ record Target(Map<String, String> given) {
     return options().url().text().startsWith("jdbc:mariadb:");
   }
 
-  /** As a URL of PostgreSQL names it; empty if it names none. */
+  /**
+   * Returns the schema that a PostgreSQL URL names; empty if it names none.
+   */
   String schema() {
     return options().url().parameters().getOrDefault(SCHEMA, "");
   }
 
-  /** The options of a server that is patient, and deletes only when it is told to. */
+  /**
+   * Returns the options of a server with a long write deadline and without automatic retention.
+   */
   Map<String, String> forRates() {
     Map<String, String> options = new HashMap<>(given);
-    // What a busy database takes long for has not failed.
+    // A slow write to a busy database must not count as a failure.
     options.putIfAbsent("write-deadline-ms", "60000");
     options.put("retention-interval-ms", "0");
     return options;
   }
 
   /**
-   * The options for a test of the kit.
-   *
-   * @param afterKills whether the store is opened after its owner was killed. If not, the wait for
-   *     an owner is only a little longer than the silence after which one is taken for dead,
-   *     because a test waits for it in vain
+   * Returns the options for a test of the kit.
+   * @param afterKills whether the store is opened after its owner was killed. If not, the wait for ownership is only slightly longer than the heartbeat timeout, because one test waits for it to expire
    */
   Map<String, String> forTests(boolean afterKills) {
     Map<String, String> options = forRates();
@@ -132,7 +136,9 @@ record Target(Map<String, String> given) {
     return options;
   }
 
-  /** What was set beside the place and who enters it. */
+  /**
+   * Returns the settings other than the URL, the user and secrets.
+   */
   String shownSettings() {
     return new TreeMap<>(given)
         .entrySet().stream()
@@ -142,7 +148,9 @@ record Target(Map<String, String> given) {
             .collect(Collectors.joining(", "));
   }
 
-  /** What a database or a library said, without any password that it repeats. */
+  /**
+   * Masks any password in a message from a database or a library.
+   */
   String hide(String text) {
     String hidden = text;
     for (Map<String, String> values : List.of(given, options().url().parameters())) {
@@ -156,7 +164,9 @@ record Target(Map<String, String> given) {
     return hidden;
   }
 
-  /** The URL with the schema, but with no other parameter: one may be a password. */
+  /**
+   * Returns the URL with the schema but no other parameter, because one may be a password.
+   */
   @Override
   public String toString() {
     String url = options().url().text();

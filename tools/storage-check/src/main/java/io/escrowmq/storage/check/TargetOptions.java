@@ -6,7 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say where to check, and as who. */
+/**
+ * The options for the database to check and its credentials.
+ */
 final class TargetOptions {
 
   @Option(
@@ -35,7 +37,9 @@ final class TargetOptions {
               + " environment variable: write passwords so.")
   private List<String> settings = List.of();
 
-  /** Fails as {@link Target#of} does. */
+  /**
+   * Returns the target, or fails like {@link Target#of}.
+   */
   Target target() {
     List<String> all = new ArrayList<>(settings);
     if (user != null) {

@@ -1,9 +1,5 @@
 /**
- * {@code ./mq storage check}: the contract kit and a measurement, in one empty schema of an
- * operator's database. Start at {@code Check}: it takes the schema ({@code Claim}), runs the kit
- * ({@code Kit}) on tables that are emptied for each test ({@code StoreTables}), measures ({@code
- * Rates}), and removes what it made. Its own SQL is plain enough for every database that speaks
- * like PostgreSQL or MariaDB.
+ * {@code ./mq storage check}: runs the contract kit and a benchmark in one empty schema of an operator's database. Start at {@code Check}, which claims the schema ({@code Claim}), runs the kit ({@code Kit}) on tables that are emptied for each test ({@code StoreTables}), measures throughput ({@code Rates}), and removes the objects that it created. Its own SQL is simple enough for every database that is compatible with PostgreSQL or MariaDB.
  */
 @NullMarked
 package io.escrowmq.storage.check;
