@@ -1,19 +1,15 @@
 package io.escrowmq.client;
 
 /**
- * Answers the server's question about a transaction that nobody decided. The question may go to any
- * instance of the producer group, also to one that never saw the transaction, and may come more
- * than once. Called on the client's threads; an exception means {@link LocalOutcome#UNKNOWN}.
+ * Responds to the server's check-back for an undecided transaction. A check-back may go to any instance of the producer group, including one that never saw the transaction, and may be repeated. Called on the client's threads; an exception counts as {@link LocalOutcome#UNKNOWN}.
  */
 @FunctionalInterface
 public interface CheckListener {
 
   /**
-   * What became of the local transaction.
-   *
+   * Returns the outcome of the local transaction.
    * @param key the key that the transaction was opened with
-   * @return {@link LocalOutcome#ROLLBACK} only if it can no longer commit; "no row found" is not
-   *     that while it may still be running
+   * @return the outcome; {@link LocalOutcome#ROLLBACK} only if the local transaction can no longer commit. "No row found" is not sufficient while the local transaction may still be running
    */
   LocalOutcome check(String key);
 }

@@ -8,8 +8,7 @@ import org.apache.rocketmq.remoting.netty.NettyEventType;
 import org.apache.rocketmq.remoting.netty.NettyRemotingAbstract;
 
 /**
- * Shuts official clients down at once. They wait for a thread of theirs that sleeps up to 3 s
- * unless something happens on a connection: this lets something happen.
+ * Shuts down official RocketMQ clients without delay. Their shutdown waits for an internal thread that sleeps for up to 3 s unless a connection event occurs, so this class injects such events.
  */
 public final class ClientShutdown {
 
@@ -24,7 +23,9 @@ public final class ClientShutdown {
         producer::shutdown);
   }
 
-  /** Shuts down a consumer that was started; waits for messages that are being worked on. */
+  /**
+   * Shuts down a consumer that was started, waiting for messages that are being processed.
+   */
   public static void of(DefaultMQPushConsumer consumer) {
     run(
         consumer.getDefaultMQPushConsumerImpl().getmQClientFactory().getMQClientAPIImpl(),
@@ -32,10 +33,9 @@ public final class ClientShutdown {
   }
 
   /**
-   * Waits until it is done, unless the thread is interrupted.
-   *
-   * @param api the client's
-   * @param shutdown its own way to end
+   * Runs a client's shutdown and waits for it to finish, unless the calling thread is interrupted.
+   * @param api the client's API instance
+   * @param shutdown the client's own shutdown method
    */
   public static void run(MQClientAPIImpl api, Runnable shutdown) {
     Thread closing = new Thread(shutdown, "escrowmq-shutdown");

@@ -1,6 +1,8 @@
 package io.escrowmq.client;
 
-/** Numbers of the protocol, see {@code docs/formats/native-transactions.md}. */
+/**
+ * The request and response codes of the protocol; see {@code docs/formats/native-transactions.md}.
+ */
 final class Codes {
   /** RocketMQ's GET_ROUTEINFO_BY_TOPIC. */
   static final int ROUTE = 105;
@@ -21,14 +23,16 @@ final class Codes {
 
   private Codes() {}
 
-  /** True if the same request may succeed a little later. */
+  /**
+   * Whether a retry of the same request may succeed.
+   */
   static boolean retriable(int code) {
     return code == SYSTEM_BUSY || code == SERVICE_NOT_AVAILABLE || code == FLOW_CONTROL;
   }
 
   static EscrowException.Kind kind(int code) {
     return switch (code) {
-      // Something went wrong in the server, before or after it changed anything.
+      // The server failed, either before or after making a change.
       case SYSTEM_ERROR -> EscrowException.Kind.OUTCOME_UNKNOWN;
       case TRANSACTION_NOT_FOUND -> EscrowException.Kind.NOT_FOUND;
       case TRANSACTION_DECIDED -> EscrowException.Kind.DECIDED;

@@ -1,6 +1,8 @@
 package io.escrowmq.client;
 
-/** A request about a transaction failed. */
+/**
+ * Thrown when a transaction request fails.
+ */
 public final class EscrowException extends Exception {
 
   private static final long serialVersionUID = 1L;
@@ -17,27 +19,38 @@ public final class EscrowException extends Exception {
     this.kind = kind;
   }
 
-  /** Why, for programs. */
+  /**
+   * Returns the machine-readable reason for the failure.
+   */
   public Kind kind() {
     return kind;
   }
 
-  /** The reasons that are told apart. */
+  /**
+   * The reasons for a failure.
+   */
   public enum Kind {
     /**
-     * No answer, or none that says what happened, however often it was tried. Of a decision: the
-     * server asks the {@link CheckListener} unless it got it.
+     * No attempt got a response that reveals the outcome. If the request was a commit or rollback that the server did not receive, the server calls the {@link CheckListener}.
      */
     OUTCOME_UNKNOWN,
-    /** The server refused; nothing changed. */
+    /**
+     * The server rejected the request; nothing changed.
+     */
     REFUSED,
-    /** The transaction was decided otherwise before; nothing changed. */
+    /**
+     * The transaction was already decided differently; nothing changed.
+     */
     CONFLICT,
-    /** The transaction was decided already: nothing can be opened under its key or added to it. */
+    /**
+     * The transaction is already decided, so its key cannot be opened again and no message can be added.
+     */
     DECIDED,
     /** The server does not know the transaction. */
     NOT_FOUND,
-    /** A topic, or an ordering key of it, has no queue on the broker of the transaction. */
+    /**
+     * The topic, or the queue for the ordering key, is not on the broker that holds the transaction.
+     */
     OTHER_BROKER
   }
 }

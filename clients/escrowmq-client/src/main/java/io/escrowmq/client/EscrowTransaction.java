@@ -19,12 +19,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that become visible together or not at all. All of them are held by one broker: that of
- * the first one. Used by one thread at a time.
- *
- * <p>The order that keeps the promise: {@link #send} everything, commit the local transaction, then
- * {@link #commit()}. If the process dies in between, the server asks the {@link CheckListener} of
- * any member of the group.
+ * A transaction whose messages become visible together or not at all. All messages are held by one broker, which the first message determines. Not thread-safe. <p>To guarantee atomicity with a local transaction, {@link #send} all messages, commit the local transaction, and then call {@link #commit()}. If the process dies in between, the server calls the {@link CheckListener} of any member of the producer group.
  */
 public final class EscrowTransaction {
 
@@ -39,9 +34,8 @@ public final class EscrowTransaction {
   private @Nullable LocalOutcome decided;
 
   /**
-   * Where the transaction lives.
-   *
-   * @param transactionId null until the server has answered
+   * The broker and id of the transaction.
+   * @param transactionId null until the server has responded
    */
   private record Place(Routing routing, @Nullable String transactionId) {}
 
@@ -51,33 +45,31 @@ public final class EscrowTransaction {
     this.key = key;
   }
 
-  /** As given when it was opened. */
+  /**
+   * Returns the key that the transaction was opened with.
+   */
   public String key() {
     return key;
   }
 
-  /** The server's name for it; empty before the first message. */
+  /**
+   * Returns the id that the server assigned, or empty before the first message.
+   */
   public Optional<String> transactionId() {
     return Optional.ofNullable(place).map(Place::transactionId);
   }
 
   /**
-   * Adds a message: held durably and invisible until the decision. Its delivery time, keys and tags
-   * count as in a plain send; with an ordering key ({@code __SHARDINGKEY}, see {@link
-   * #send(Message, String)}) it goes to that key's queue. Messages of one queue appear in the order
-   * of these calls.
-   *
-   * @throws EscrowException if it is not known to be held; then the transaction can only be rolled
-   *     back
+   * Adds a message, which is held durably and stays invisible until the decision. Delivery time, keys and tags apply as in a plain send. A message with an ordering key ({@code __SHARDINGKEY}, see {@link #send(Message, String)}) goes to the queue for that key. Messages in the same queue appear in the order of these calls.
+   * @throws EscrowException if the message is not confirmed as held; the transaction can then only be rolled back
    */
   public void send(Message message) throws EscrowException {
     sendAll(List.of(message));
   }
 
   /**
-   * Adds several messages in the time of one, as {@link #send(Message)} does.
-   *
-   * @throws EscrowException if one of them is not known to be held
+   * Adds several messages as {@link #send(Message)} does, but pipelines the requests so that they share one round trip.
+   * @throws EscrowException if any of the messages is not confirmed as held
    */
   public void sendAll(List<Message> messages) throws EscrowException {
     requireUndecided();
@@ -98,19 +90,18 @@ public final class EscrowTransaction {
     }
   }
 
-  /** The same, to the queue that belongs to the ordering key. */
+  /**
+   * Adds a message to the queue for the given ordering key; otherwise like {@link #send(Message)}.
+   */
   public void send(Message message, String orderingKey) throws EscrowException {
     MessageAccessor.putProperty(message, MessageConst.PROPERTY_SHARDING_KEY, orderingKey);
     send(message);
   }
 
   /**
-   * Makes everything visible at once. May be repeated after {@link
-   * EscrowException.Kind#OUTCOME_UNKNOWN}.
-   *
-   * @throws EscrowException {@code CONFLICT} if somebody rolled it back before; {@code
-   *     OUTCOME_UNKNOWN} if the server does not answer: it will ask
-   * @throws IllegalStateException if a message was not added, or it was rolled back here
+   * Commits the transaction, which makes all messages visible atomically. May be retried after {@link EscrowException.Kind#OUTCOME_UNKNOWN}.
+   * @throws EscrowException {@code CONFLICT} if the transaction was already rolled back; {@code OUTCOME_UNKNOWN} if the server does not respond, in which case a check-back resolves the transaction
+   * @throws IllegalStateException if adding a message failed, or the transaction was rolled back through this object
    */
   public void commit() throws EscrowException {
     if (failed != null) {
@@ -119,7 +110,9 @@ public final class EscrowTransaction {
     decide(LocalOutcome.COMMIT);
   }
 
-  /** Drops everything. May be repeated; what is said of {@link #commit()} holds here too. */
+  /**
+   * Rolls back the transaction, which discards all messages. Retries and failures work as for {@link #commit()}.
+   */
   public void rollback() throws EscrowException {
     decide(LocalOutcome.ROLLBACK);
   }
@@ -186,7 +179,9 @@ public final class EscrowTransaction {
     return new Requests.Request(fields, ByteBuffer.wrap(body == null ? new byte[0] : body));
   }
 
-  /** Opened before its first message, unless the broker does both at once. */
+  /**
+   * Returns the location of the transaction. Opens the transaction before the first message, unless the broker opens it implicitly with that message.
+   */
   private Place placeFor(Message first, Function<String, List<MessageQueue>> queues)
       throws EscrowException {
     Place there = place;
@@ -200,7 +195,9 @@ public final class EscrowTransaction {
     return there;
   }
 
-  /** May be repeated: the key names the transaction. */
+  /**
+   * Opens the transaction on the broker. Idempotent, because the key identifies the transaction.
+   */
   private Place opened(Routing routing) throws EscrowException {
     RemotingCommand answer =
         requests.call(
@@ -214,7 +211,7 @@ public final class EscrowTransaction {
 
   private static Place named(Routing routing, RemotingCommand answer) {
     String id = answer.getExtFields().get("transactionId");
-    return new Place(routing, Objects.requireNonNull(id, "the answer has no transaction id"));
+    return new Place(routing, Objects.requireNonNull(id, "the response has no transaction id"));
   }
 
   private void requireUndecided() {

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens transactions of several messages, and answers the server's questions about them. One per
- * producer group and process. Thread-safe.
+ * Opens multi-message transactions and responds to the server's check-backs for them. Use one
+ * instance per producer group and process. Thread-safe.
  *
  * <pre>{@code
  * try (EscrowTransactions transactions =
@@ -59,46 +59,47 @@ public final class EscrowTransactions implements AutoCloseable {
   }
 
   /**
-   * A builder.
-   *
-   * @param producerGroup whose members decide and are asked
-   * @param nameServer {@code host:port}, several separated by semicolons
+   * Returns a new builder.
+   * @param producerGroup the group whose members decide transactions and receive check-backs
+   * @param nameServer {@code host:port}, or several separated by semicolons
    */
   public static Builder builder(String producerGroup, String nameServer) {
     return new Builder(producerGroup, nameServer);
   }
 
   /**
-   * A new transaction; nothing is sent before its first message.
-   *
-   * @param key names it for the server's questions: unique within the group, never used again; 1 to
-   *     255 bytes of UTF-8
+   * Creates a transaction. Nothing is sent before the first message.
+   * @param key identifies the transaction in check-backs; must be unique within the group, never reused, and 1 to 255 bytes of UTF-8
    */
   public EscrowTransaction open(String key) {
     return new EscrowTransaction(transport, producer.getProducerGroup(), key);
   }
 
   /**
-   * A transaction that no server sees: it takes messages and a decision, and does nothing with
-   * them. Most of the time that the first transaction of a process takes is spent on loading code
-   * and opening connections; whoever goes through a rehearsal before has done both.
+   * Returns a warm-up transaction, which accepts messages and a decision but sends them to no server. The first transaction of a process spends most of its time loading classes and opening connections; running a warm-up transaction does both in advance.
    */
   public EscrowTransaction rehearsal() {
     transport.meetBrokers();
     return new EscrowTransaction(new Rehearsal(), producer.getProducerGroup(), "rehearsal");
   }
 
-  /** Stops answering questions, closes the connections. Open transactions stay open. */
+  /**
+   * Stops responding to check-backs and closes the connections. Open transactions stay open.
+   */
   @Override
   public void close() {
     meeting.shutdownNow();
     ClientShutdown.of(producer);
   }
 
-  /** Collects the settings. Not thread-safe. */
+  /**
+   * Configures and starts an {@link EscrowTransactions} instance. Not thread-safe.
+   */
   public static final class Builder {
 
-    /** So often at least a name server is asked while a request is repeated. */
+    /**
+     * The minimum number of name server lookups that fit into the retry timeout.
+     */
     private static final int LOOKS = 4;
 
     private final String producerGroup;
@@ -117,48 +118,54 @@ public final class EscrowTransactions implements AutoCloseable {
       this.nameServer = nameServer;
     }
 
-    /** Who answers the server's questions; without it every answer is "unknown". */
+    /**
+     * Sets the listener that responds to check-backs. Without a listener, every response is "unknown".
+     */
     public Builder checkListener(CheckListener checks) {
       listener = checks;
       return this;
     }
 
     /**
-     * Topics that transactions will send to: their routes are there before the first one. {@link
-     * #start} fails if no server can be reached then.
+     * Sets the topics that transactions will send to, so that their routes are fetched before the first transaction. If topics are set, {@link #start} fails when no server can be reached.
      */
     public Builder topics(List<String> names) {
       topics = List.copyOf(names);
       return this;
     }
 
-    /** Signs requests, as for the official client: {@code AclClientRPCHook}. */
+    /**
+     * Sets the hook that signs requests, as in the official client: {@code AclClientRPCHook}.
+     */
     public Builder rpcHook(RPCHook signer) {
       hook = signer;
       return this;
     }
 
-    /** Whether connections are encrypted; default: as the official client's settings say. */
+    /**
+     * Sets whether connections use TLS. The default comes from the official client's settings.
+     */
     public Builder tls(boolean encrypted) {
       tls = encrypted;
       return this;
     }
 
-    /** Tells several instances of one process apart. */
+    /**
+     * Sets a name that distinguishes several instances in one process.
+     */
     public Builder instanceName(String name) {
       instanceName = name;
       return this;
     }
 
     /**
-     * How often a request is tried and how long each time; between tries are pauses of up to 2 s.
-     *
-     * @param eachMs 1 or more
-     * @param attempts 1 or more
+     * Sets the timeout of each attempt and the maximum number of attempts per request. The backoff between attempts is at most 2 s.
+     * @param eachMs the timeout per attempt in milliseconds, at least 1
+     * @param attempts the maximum number of attempts, at least 1
      */
     public Builder timeouts(int eachMs, int attempts) {
       if (eachMs < 1 || attempts < 1) {
-        throw new IllegalArgumentException("timeout and tries must be at least 1");
+        throw new IllegalArgumentException("timeout and attempts must be at least 1");
       }
       timeoutMs = eachMs;
       tries = attempts;
@@ -166,9 +173,8 @@ public final class EscrowTransactions implements AutoCloseable {
     }
 
     /**
-     * How long a request is repeated while no server answers, if its tries are not used up before.
-     *
-     * @param longest more than 0
+     * Sets the total time for which a request is retried while no server responds, unless the attempts are exhausted first.
+     * @param longest the retry timeout; must be positive
      */
     public Builder patience(Duration longest) {
       if (longest.isNegative() || longest.isZero()) {
@@ -179,9 +185,8 @@ public final class EscrowTransactions implements AutoCloseable {
     }
 
     /**
-     * Connects.
-     *
-     * @throws MQClientException if the official client does not start
+     * Starts the client and connects to the servers.
+     * @throws MQClientException if the official client fails to start
      */
     public EscrowTransactions start() throws MQClientException {
       TransactionMQProducer producer = new TransactionMQProducer(producerGroup, hook, topics);
@@ -192,7 +197,7 @@ public final class EscrowTransactions implements AutoCloseable {
       if (tls != null) {
         producer.setUseTLS(tls);
       }
-      // To ask where a broker is now is a part of the patience.
+      // Route lookups count against the retry timeout.
       long lookMs = Math.max(1, patience.toMillis() / LOOKS);
       producer.setMqClientApiTimeout((int) Math.min(producer.getMqClientApiTimeout(), lookMs));
       producer.setTransactionListener(new Checks(listener));
@@ -201,7 +206,9 @@ public final class EscrowTransactions implements AutoCloseable {
     }
   }
 
-  /** The official client's questions in this library's terms. */
+  /**
+   * Adapts the official client's check-backs to a {@link CheckListener}.
+   */
   record Checks(CheckListener listener) implements TransactionListener {
 
     @Override
@@ -219,7 +226,7 @@ public final class EscrowTransactions implements AutoCloseable {
           case UNKNOWN -> LocalTransactionState.UNKNOW;
         };
       } catch (RuntimeException e) {
-        log.warn("The check listener failed for transaction {}: it is asked again later", key, e);
+        log.warn("The check listener failed for transaction {}; the server will check back again later", key, e);
         return LocalTransactionState.UNKNOW;
       }
     }

@@ -1,11 +1,19 @@
 package io.escrowmq.client;
 
-/** What became of the local transaction. */
+/**
+ * The outcome of a local transaction.
+ */
 public enum LocalOutcome {
-  /** It committed. */
+  /**
+   * The local transaction committed.
+   */
   COMMIT,
-  /** It did not commit, and can no longer. */
+  /**
+   * The local transaction did not commit and can no longer commit.
+   */
   ROLLBACK,
-  /** It may still be running: ask again later. */
+  /**
+   * The local transaction may still be running; the server should check back later.
+   */
   UNKNOWN
 }

@@ -6,7 +6,9 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.jspecify.annotations.Nullable;
 
-/** A broker that agrees to everything and does nothing. Sends nothing. */
+/**
+ * A transport that sends nothing and reports success for every request.
+ */
 final class Rehearsal implements Requests {
 
   private static final String BROKER = "rehearsal";

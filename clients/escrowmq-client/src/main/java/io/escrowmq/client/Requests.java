@@ -8,13 +8,19 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.jspecify.annotations.Nullable;
 
-/** The way to the brokers. Thread-safe. */
+/**
+ * Sends transaction requests to brokers. Thread-safe.
+ */
 interface Requests {
 
-  /** The queues of the topic, on all brokers; none if there is no such topic. */
+  /**
+   * Returns the queues of a topic on all brokers, or an empty list if the topic does not exist.
+   */
   List<MessageQueue> queues(String topic);
 
-  /** Header fields and body. */
+  /**
+   * The header fields and body of a request.
+   */
   record Request(Map<String, String> fields, ByteBuffer body) {
 
     byte[] bytes() {
@@ -25,9 +31,8 @@ interface Requests {
   }
 
   /**
-   * The same for several at once, which do not wait for each other.
-   *
-   * @return the answers in the order of the requests
+   * Sends several requests as {@link #call} does. Implementations may send them without waiting for earlier responses.
+   * @return the responses, in the order of the requests
    */
   default List<RemotingCommand> callAll(
       String broker, String topic, int code, List<Request> requests) throws EscrowException {
@@ -39,18 +44,16 @@ interface Requests {
   }
 
   /**
-   * Whether the broker has said that it opens a transaction with its first message: then nobody has
-   * to open it before.
+   * Whether the broker has advertised that it opens a transaction with the first message, so that no separate open request is needed.
    */
   default boolean opensByAdding(String broker) {
     return false;
   }
 
   /**
-   * Sends until there is an answer that decides.
-   *
-   * @param topic a topic of that broker: whose route tells where it is
-   * @return the answer to a request that succeeded
+   * Sends a request, retrying until there is a definitive response or the retries are exhausted.
+   * @param topic a topic on that broker, whose route provides the broker's address
+   * @return the success response
    */
   RemotingCommand call(
       String broker, String topic, int code, Map<String, String> fields, byte @Nullable [] body)

@@ -8,34 +8,31 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.common.topic.TopicValidator;
 
 /**
- * Which broker holds a transaction, and which queues its messages go to.
- *
- * @param broker its name
- * @param topic one that it has, by whose route it is found
+ * Selects the broker that holds a transaction and the queues for its messages.
+ * @param broker the broker name
+ * @param topic a topic on that broker, whose route provides the broker's address
  */
 record Routing(String broker, String topic) {
 
   /**
-   * By the transaction's first message.
-   *
-   * @param key of the transaction: the same one, opened again after a crash, comes to the same
-   *     broker and finds itself
-   * @param queues of each topic, on all brokers
+   * Selects the broker based on the transaction's first message.
+   * @param key the transaction key; a transaction that is reopened with the same key after a crash goes to the same broker, which still has its state
+   * @param queues returns the queues of a topic on all brokers
    */
   static Routing of(String key, Message first, Function<String, List<MessageQueue>> queues)
       throws EscrowException {
     String routed = first.getTopic();
     List<MessageQueue> candidates = queues.apply(routed);
     if (candidates.isEmpty()) {
-      // The server may create the topic when the message comes: any broker that creates topics.
+      // The server may create the topic when the message arrives, so use any broker that
+      // auto-creates topics.
       routed = TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC;
       candidates = queues.apply(routed);
     }
     if (candidates.isEmpty()) {
       throw new EscrowException(
           EscrowException.Kind.OTHER_BROKER,
-          ("no server says where messages of topic %s go: check that one runs, and the name"
-                  + " server's address; where sending creates no topics, create it")
+          ("no route found for topic %s: check that a server is running and that the name" + " server address is correct; if topics are not auto-created, create the topic")
               .formatted(first.getTopic()));
     }
     String orderingKey = first.getProperty(MessageConst.PROPERTY_SHARDING_KEY);
@@ -47,7 +44,9 @@ record Routing(String broker, String topic) {
     return new Routing(brokers.get(Math.floorMod(key.hashCode(), brokers.size())), routed);
   }
 
-  /** The queue's number, or -1 for the server's choice. */
+  /**
+   * Returns the queue number for a message, or -1 to let the server choose.
+   */
   int queue(Message message, List<MessageQueue> queues) throws EscrowException {
     if (queues.isEmpty()) {
       return -1;
@@ -58,8 +57,7 @@ record Routing(String broker, String topic) {
       if (!queue.getBrokerName().equals(broker)) {
         throw new EscrowException(
             EscrowException.Kind.OTHER_BROKER,
-            ("the ordering key %s of topic %s belongs to broker %s, the transaction lives"
-                    + " on %s: begin with this message, or use a transaction per broker")
+            ("the ordering key %s of topic %s belongs to broker %s, but the transaction is" + " on %s: send this message first, or use a transaction per broker")
                 .formatted(orderingKey, message.getTopic(), queue.getBrokerName(), broker));
       }
       return queue.getQueueId();
@@ -67,14 +65,15 @@ record Routing(String broker, String topic) {
     if (queues.stream().noneMatch(queue -> queue.getBrokerName().equals(broker))) {
       throw new EscrowException(
           EscrowException.Kind.OTHER_BROKER,
-          ("topic %s has no queue on broker %s, where the transaction lives: give it queues"
-                  + " there, or use a transaction per broker")
+          ("topic %s has no queue on broker %s, which holds the transaction: create queues" + " there, or use a transaction per broker")
               .formatted(message.getTopic(), broker));
     }
     return -1;
   }
 
-  /** As official producers choose with {@code SelectMessageQueueByHash}. */
+  /**
+   * Selects the same queue as official producers do with {@code SelectMessageQueueByHash}.
+   */
   private static MessageQueue keyed(List<MessageQueue> queues, String orderingKey) {
     return queues.get(Math.abs(orderingKey.hashCode() % queues.size()));
   }

@@ -26,14 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests over the connections of an official producer, repeated until they are answered: every
- * request of this protocol may be. Thread-safe.
+ * Sends requests over the connections of an official producer and retries them until there is a response. Every request of this protocol is safe to retry. Thread-safe.
  */
 final class Transport implements Requests {
 
   private static final Logger log = LoggerFactory.getLogger(Transport.class);
 
-  /** A topic whose route names all brokers. */
+  /**
+   * A topic whose route lists all brokers.
+   */
   private static final String EVERY_BROKER = "EMQ_SYS_TX_JOINT";
 
   private static final int LOOKS_FOR_A_ROUTE = 4;
@@ -48,10 +49,9 @@ final class Transport implements Requests {
   private final Set<String> openingByAdding = ConcurrentHashMap.newKeySet();
 
   /**
-   * Over a started producer.
-   *
-   * @param timeoutMs for one try
-   * @param patience for all tries of a request
+   * Creates a transport over a started producer.
+   * @param timeoutMs the timeout of one attempt
+   * @param patience the total timeout for all attempts of a request
    */
   Transport(DefaultMQProducer producer, int timeoutMs, int tries, Duration patience) {
     this.producer = producer;
@@ -66,7 +66,7 @@ final class Transport implements Requests {
         producer.getDefaultMQProducerImpl().getTopicPublishInfoTable();
     TopicPublishInfo known = routes.get(topic);
     if (known == null || !known.ok()) {
-      // What is in this table the official client keeps up to date by itself.
+      // The official client periodically refreshes the routes in this table.
       routes.putIfAbsent(topic, new TopicPublishInfo());
       known = route(topic);
     }
@@ -74,8 +74,7 @@ final class Transport implements Requests {
   }
 
   /**
-   * Asks the name server, once if it answers. The official client's own look-up does not say
-   * whether there is no such topic or no answer, and logs the first as a failure.
+   * Fetches a route from the name server, retrying only if there is no response. The official client's own lookup does not distinguish an unknown topic from a missing response, and logs an unknown topic as a failure.
    */
   private TopicPublishInfo route(String topic) {
     long beginNanos = System.nanoTime();
@@ -89,7 +88,7 @@ final class Transport implements Requests {
             ? learn(topic, TopicRouteData.decode(answer.getBody(), TopicRouteData.class))
             : new TopicPublishInfo();
       } catch (RemotingException e) {
-        log.debug("The name server does not say where {} is", topic, e);
+        log.debug("The route lookup for {} failed", topic, e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return new TopicPublishInfo();
@@ -98,7 +97,9 @@ final class Transport implements Requests {
     return new TopicPublishInfo();
   }
 
-  /** Where a broker is only the official client can note, from a look-up of its own. */
+  /**
+   * Caches a route. The official client records broker addresses only during its own lookup, so that lookup is triggered if an address is new.
+   */
   private TopicPublishInfo learn(String topic, TopicRouteData route) {
     boolean moved =
         route.getBrokerDatas().stream()
@@ -149,7 +150,7 @@ final class Transport implements Requests {
       }
     }
     String text =
-        "request " + code + " to broker " + broker + " failed " + i + " times; last: " + last;
+        "request " + code + " to broker " + broker + " failed " + i + " times; last error: " + last;
     throw cause == null
         ? new EscrowException(EscrowException.Kind.OUTCOME_UNKNOWN, text)
         : new EscrowException(EscrowException.Kind.OUTCOME_UNKNOWN, text, cause);
@@ -190,27 +191,26 @@ final class Transport implements Requests {
     return answers;
   }
 
-  /** Null if it did not succeed: then the request is repeated, which says why. */
+  /**
+   * Returns the response, or null if the request did not succeed. The caller then retries the request, which reports the reason if it fails again.
+   */
   private static @Nullable RemotingCommand success(CompletableFuture<RemotingCommand> early)
       throws EscrowException {
     try {
       RemotingCommand answer = early.get();
       return answer.getCode() == Codes.SUCCESS ? answer : null;
     } catch (ExecutionException e) {
-      log.debug("A request is repeated", e);
+      log.debug("Retrying a failed request", e);
       return null;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new EscrowException(
-          EscrowException.Kind.OUTCOME_UNKNOWN, "interrupted while waiting for an answer", e);
+          EscrowException.Kind.OUTCOME_UNKNOWN, "interrupted while waiting for a response", e);
     }
   }
 
   /**
-   * Makes this producer known to every broker, also to those that it never sent to: each may have
-   * questions about transactions of its predecessors. The official client greets brokers that it
-   * has a route to, and a broker's name is a topic with a route. Whoever comes second waits, so
-   * that the brokers are known to everybody for whom this has returned.
+   * Registers this producer with every broker, including those it has never sent to, because any broker may have check-backs for transactions of earlier instances. The official client sends heartbeats to the brokers it has a route to, and each broker's name is a topic with a route. Synchronized, so that the brokers are known to every caller when this method returns.
    */
   synchronized void meetBrokers() {
     try {
@@ -218,7 +218,7 @@ final class Transport implements Requests {
       boolean strangers = !met.containsAll(brokers);
       brokers.forEach(this::queues);
       if (strangers) {
-        // Where messages go whose topic does not exist yet.
+        // Prefetch the route that is used for topics that do not exist yet.
         queues(TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC);
         instance().sendHeartbeatToAllBrokerWithLock();
         for (String broker : brokers) {
@@ -230,12 +230,14 @@ final class Transport implements Requests {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RemotingException | MQBrokerException | RuntimeException e) {
-      // Tried again soon; whoever sends meanwhile hears more.
-      log.debug("The name server does not tell its brokers", e);
+      // Retried soon. A send in the meantime reports the error to its caller.
+      log.debug("Could not fetch the broker list from the name server", e);
     }
   }
 
-  /** Servers without the route tell their brokers only to users who may list the cluster. */
+  /**
+   * Returns the names of all brokers. Servers without the {@link #EVERY_BROKER} route list their brokers only to users with permission to list the cluster.
+   */
   private Set<String> brokers() throws InterruptedException, RemotingException, MQBrokerException {
     Set<String> routed =
         queues(EVERY_BROKER).stream().map(MessageQueue::getBrokerName).collect(Collectors.toSet());
@@ -249,8 +251,7 @@ final class Transport implements Requests {
   }
 
   /**
-   * Asks what the broker can do. The first transaction then finds an open connection, and needs no
-   * question of its own.
+   * Queries the broker's capabilities, so that the first transaction finds an open connection and needs no separate open request.
    */
   private void greet(String broker) throws InterruptedException {
     String address = instance().findBrokerAddressInPublish(broker);
@@ -264,11 +265,13 @@ final class Transport implements Requests {
           Codes.VIEW_TRANSACTION,
           remoting().invokeSync(address, command(Codes.VIEW_TRANSACTION, fields, null), timeoutMs));
     } catch (RemotingException e) {
-      log.debug("Broker {} does not say what it can do: the first transaction asks", broker, e);
+      log.debug("Could not query the capabilities of broker {}; the first transaction will query them", broker, e);
     }
   }
 
-  /** After a pause. */
+  /**
+   * Whether another attempt is allowed. Backs off first, unless the attempts are exhausted.
+   */
   private boolean isWorthAnother(int done, long beginNanos) throws EscrowException {
     if (done >= tries) {
       return false;
@@ -277,7 +280,9 @@ final class Transport implements Requests {
     return leftMs(beginNanos) > 0;
   }
 
-  /** For the next try of a request; 0 or less if there is none. */
+  /**
+   * Returns the timeout for the next attempt of a request, or 0 or less if no time is left.
+   */
   private long leftMs(long beginNanos) {
     long spentMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
     return Math.min(timeoutMs, patience.toMillis() - spentMs);
@@ -290,7 +295,7 @@ final class Transport implements Requests {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new EscrowException(
-          EscrowException.Kind.OUTCOME_UNKNOWN, "interrupted while waiting for an answer", e);
+          EscrowException.Kind.OUTCOME_UNKNOWN, "interrupted while waiting for a response", e);
     }
   }
 
@@ -304,12 +309,14 @@ final class Transport implements Requests {
     return request;
   }
 
-  /** Asks the name server; without an answer what is known stays. */
+  /**
+   * Refreshes a route from the name server. If there is no response, the cached route is kept.
+   */
   private void refresh(String topic) {
     try {
       instance().updateTopicRouteInfoFromNameServer(topic);
     } catch (IllegalStateException e) {
-      // The official client's way to say that it has no connection to the name server.
+      // The official client throws this if it has no connection to the name server.
       log.debug("The route of {} could not be fetched", topic, e);
     }
   }
@@ -319,7 +326,7 @@ final class Transport implements Requests {
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
     if (Thread.currentThread().isInterrupted()) {
       throw new EscrowException(
-          EscrowException.Kind.OUTCOME_UNKNOWN, "interrupted between two tries");
+          EscrowException.Kind.OUTCOME_UNKNOWN, "interrupted between two attempts");
     }
   }
 

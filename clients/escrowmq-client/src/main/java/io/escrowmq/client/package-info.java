@@ -1,7 +1,5 @@
 /**
- * Transactions of several messages: add messages to any topics, run the local transaction, decide
- * once. Over the official RocketMQ client; begin with {@link
- * io.escrowmq.client.EscrowTransactions}.
+ * Multi-message transactions on top of the official RocketMQ client: add messages to any topics, run the local transaction, then commit or roll back once. Start with {@link io.escrowmq.client.EscrowTransactions}.
  */
 @NullMarked
 package io.escrowmq.client;

@@ -118,7 +118,7 @@ final class TransportIT {
     server.then(Collections.nCopies(1_000, answer(2)).toArray(Manner[]::new));
 
     long beginNanos = System.nanoTime();
-    assertUnknown(() -> call(hurried)).hasMessageContaining("times; last: 2: told so");
+    assertUnknown(() -> call(hurried)).hasMessageContaining("times; last error: 2: told so");
     assertThat(since(beginNanos)).isBetween(Duration.ofMillis(300), Duration.ofSeconds(20));
     assertThat(server.requests()).hasSizeBetween(1, 4);
   }

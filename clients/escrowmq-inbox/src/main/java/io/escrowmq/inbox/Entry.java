@@ -6,9 +6,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a row of the inbox says of a message.
- *
- * @param contentHash SHA-256 of its content in hexadecimal digits; null if nobody told the content
+ * The values of a message's row in the inbox.
+ * @param contentHash the SHA-256 of the message's content in hexadecimal; null if the caller gave no content
  */
 record Entry(String group, String messageKey, @Nullable String contentHash) {
 
@@ -17,7 +16,7 @@ record Entry(String group, String messageKey, @Nullable String contentHash) {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
       return new Entry(group, messageKey, HexFormat.of().formatHex(hash));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("the Java platform lacks SHA-256", e);
     }
   }
 }

@@ -9,36 +9,42 @@ import java.time.Duration;
 import javax.sql.DataSource;
 
 /**
- * What has become of the steps of sagas, as rows of the table {@code escrow_step} beside their
- * effects. A step's row and its effect are one local transaction. So a command that comes twice has
- * one effect, and one that is overtaken by its undo has none. {@code escrowmq-saga} and the starter
- * use it; applications only create and clean the table.
- *
- * <p>Immutable, thread-safe. Knows PostgreSQL, MariaDB, MySQL and H2.
+ * Records the state of saga steps as rows of the table {@code escrow_step}, in the same database as their effects. A step's row and its effect are written in one local transaction. A duplicate command therefore has one effect, and a command that arrives after its undo has none. {@code escrowmq-saga} and the starter use this class; applications only create and clean the table. <p>Immutable and thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2.
  */
 public final class Fence {
   private static final String TABLE = "escrow_step";
 
   private final Clock clock;
 
-  /** The names are stored. */
+  /**
+   * The state of a step. The names are stored, and must not change.
+   */
   public enum State {
-    /** This transaction has made the row. */
+    /**
+     * The current transaction has just created the row.
+     */
     NEW,
-    /** An effect outside of the database may have happened. */
+    /**
+     * An effect outside the database may have happened.
+     */
     BEGUN,
-    /** It has its effect. */
+    /**
+     * The step has had its effect.
+     */
     DONE,
-    /** It has its effect, which is final. */
+    /**
+     * The step has had its effect, and the effect is final.
+     */
     CONFIRMED,
-    /** It has no effect, and will have none. */
+    /**
+     * The step has no effect, and will never have one.
+     */
     CLOSED
   }
 
   /**
    * The row of a step.
-   *
-   * @param answer JSON: what it answered, or why it is closed
+   * @param answer JSON with the step's answer, or with the reason why the step is closed
    */
   public record Row(State state, String answer) {}
 
@@ -46,18 +52,18 @@ public final class Fence {
     this.clock = clock;
   }
 
-  /** The table where the connection looks first. */
+  /**
+   * Returns a fence that uses the table in the connection's default schema.
+   */
   public static Fence create() {
     return new Fence(Clock.systemUTC());
   }
 
   /**
-   * Locks the row of a step until the transaction ends; waits for another transaction that has it.
-   * A missing row is inserted first: locks on what is not there end in deadlocks.
-   *
-   * @param connection with auto-commit off
-   * @return if it is {@link State#NEW}, {@link #write} it or roll back
-   * @throws IllegalStateException if the connection commits every statement by itself
+   * Locks the row of a step until the transaction ends, waiting for any other transaction that holds the lock. A missing row is inserted first, because locks on nonexistent rows cause deadlocks.
+   * @param connection a connection with auto-commit off
+   * @return the row; if it is {@link State#NEW}, {@link #write} it or roll back
+   * @throws IllegalStateException if the connection is in auto-commit mode
    */
   public Row lock(Connection connection, String stepId) throws SQLException {
     if (connection.getAutoCommit()) {
@@ -80,11 +86,13 @@ public final class Fence {
     }
   }
 
-  /** False if the row may have been there. */
+  /**
+   * Inserts the row unless it exists. Returns false if it may have existed.
+   */
   private boolean insert(Connection connection, String stepId) throws SQLException {
     Vendor vendor = Vendor.of(connection);
-    // "insert ignore" would share the lock: two that wait for a third would then wait for each
-    // other.
+    // "insert ignore" would take a shared lock, so two transactions that wait for a third would
+    // then deadlock.
     String unlessThere =
         switch (vendor) {
           case POSTGRESQL -> " on conflict do nothing";
@@ -99,7 +107,7 @@ public final class Fence {
                 + unlessThere)) {
       insert.setString(1, stepId);
       insert.setLong(2, clock.millis());
-      // MariaDB counts a row that it found as it counts a new one, unless its driver is told
+      // MariaDB counts a matched row like an inserted one, unless its driver is configured
       // otherwise.
       return vendor == Vendor.OTHER
           ? Vendor.insertOrGoBack(connection, insert)
@@ -107,7 +115,9 @@ public final class Fence {
     }
   }
 
-  /** Changes a row that the transaction has locked. */
+  /**
+   * Updates a row that the transaction has locked.
+   */
   public void write(Connection connection, String stepId, Row row) throws SQLException {
     // A new row keeps its time, so that no index changes. MariaDB assigns from left to right.
     try (PreparedStatement update =
@@ -128,19 +138,16 @@ public final class Fence {
   }
 
   /**
-   * Removes rows that have not changed for so long, by this machine's clock and by the database's.
-   * Keep them longer than the oldest open saga is old, plus the retention of messages.
-   *
-   * @return how many rows were removed
+   * Deletes rows that have not changed for the given time, by both this machine's clock and the database's. Keep rows for longer than the age of the oldest open saga plus the retention of messages.
+   * @return the number of deleted rows
    */
   public int clean(DataSource database, Duration olderThan) throws SQLException {
     return Vendor.clean(database, TABLE, clock, olderThan);
   }
 
   /**
-   * The script that creates the table.
-   *
-   * @param product as {@link java.sql.DatabaseMetaData#getDatabaseProductName} says
+   * Returns the script that creates the table.
+   * @param product the name that {@link java.sql.DatabaseMetaData#getDatabaseProductName} returns
    */
   public static String ddl(String product) {
     String text =

@@ -11,9 +11,10 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
- * The messages that a consumer group has worked on, as rows of a table beside the group's other
- * tables. The row and the effects of a message are one local transaction: a message that is
- * delivered again finds its row and has no effects a second time. Acknowledge after the commit.
+ * Records the messages that a consumer group has processed, as rows of a table in the same database
+ * as the group's other tables. The row and the effects of a message are written in one local
+ * transaction, so a redelivered message finds its row and has no further effects. Acknowledge the
+ * message after the commit.
  *
  * <pre>{@code
  * inbox.once(
@@ -21,16 +22,17 @@ import javax.sql.DataSource;
  * return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
  * }</pre>
  *
- * <p>While one transaction works on a message, another one with the same key waits for it to end
- * (the table's primary key sees to that), and works on the message itself if the first one rolled
- * back.
+ * <p>While one transaction processes a message, the table's primary key makes another transaction
+ * with the same key wait. If the first transaction rolls back, the second processes the message.
  *
- * <p>Immutable, thread-safe. Knows PostgreSQL, MariaDB, MySQL and H2; on any other database it uses
- * a savepoint. Read committed or repeatable read.
+ * <p>Immutable and thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2, and uses a savepoint on
+ * any other database. The isolation level must be read committed or repeatable read.
  */
 public final class Inbox {
 
-  /** Longest group name and message key, characters. */
+  /**
+   * The maximum length of a group name and of a message key, in characters.
+   */
   public static final int MOST_CHARACTERS = 255;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
@@ -43,15 +45,16 @@ public final class Inbox {
     this.clock = clock;
   }
 
-  /** The table {@code escrow_inbox} where the connection looks first. */
+  /**
+   * Returns an inbox that uses the table {@code escrow_inbox} in the connection's default schema.
+   */
   public static Inbox create() {
     return new Inbox("escrow_inbox", Clock.systemUTC());
   }
 
   /**
-   * The table {@code escrow_inbox} in a schema.
-   *
-   * @throws IllegalArgumentException if the name is not a plain one
+   * Returns an inbox that uses the table {@code escrow_inbox} in the given schema.
+   * @throws IllegalArgumentException if the name is not a plain identifier
    */
   public static Inbox inSchema(String schema) {
     if (!NAME.matcher(schema).matches()) {
@@ -61,21 +64,20 @@ public final class Inbox {
     return new Inbox(schema + ".escrow_inbox", Clock.systemUTC());
   }
 
-  /** The same with another clock, for tests. */
+  /**
+   * Returns a copy with another clock, for tests.
+   */
   Inbox withClock(Clock changed) {
     return new Inbox(table, changed);
   }
 
   /**
-   * Does the work in a transaction of its own, unless the group has worked on the message already.
-   * If the work fails, everything is rolled back and the failure passed on: let the message be
-   * delivered again.
-   *
-   * @param messageKey a key of the business, such as the payment's number
-   * @param content what is the same in every delivery of the message: its body
-   * @return false if it was a duplicate; acknowledge it in either case
-   * @throws ReusedKeyException if the group has worked on a message with this key and other content
-   * @throws SQLException if the database fails; the message is to be delivered again
+   * Runs the work in a new transaction, unless the group has already processed the message. If the work fails, the transaction is rolled back and the failure is rethrown; let the message be redelivered.
+   * @param messageKey a business key, such as the payment's number
+   * @param content data that is identical in every delivery of the message, normally its body
+   * @return false if the message was a duplicate; acknowledge it in either case
+   * @throws ReusedKeyException if the group has processed a message with this key and different content
+   * @throws SQLException if the database fails; the message must be redelivered
    */
   public <X extends Exception> boolean once(
       DataSource database, String group, String messageKey, byte[] content, Work<X> work)
@@ -84,12 +86,10 @@ public final class Inbox {
   }
 
   /**
-   * The same without the content: the key alone decides, and a message that has the key of another
-   * one has no effects.
-   *
-   * @return false if the key was known; acknowledge the message in either case
-   * @throws SQLException if the database fails; the message is to be delivered again
-   * @deprecated Message ids repeat, see {@link ReusedKeyException}: tell the content too.
+   * Runs the work in a new transaction without comparing content. Only the key identifies a duplicate, so a different message with the same key has no effects.
+   * @return false if the key was already known; acknowledge the message in either case
+   * @throws SQLException if the database fails; the message must be redelivered
+   * @deprecated Message ids can repeat (see {@link ReusedKeyException}), so pass the content too.
    */
   @Deprecated
   public <X extends Exception> boolean once(
@@ -118,20 +118,15 @@ public final class Inbox {
   }
 
   /**
-   * Does the work in the transaction that is open on the connection, unless the group has worked on
-   * the message already. The caller commits, and acknowledges after that; if this throws, the
-   * caller rolls back. In a Spring transaction, take the connection from {@code
-   * DataSourceUtils.getConnection(dataSource)}.
-   *
-   * @param connection with auto-commit off
-   * @param group whose effects happen once: the consumer group
-   * @param messageKey what is the same for all deliveries of a message and for no other message: a
-   *     key of the business, such as the payment's number
-   * @param content what is the same in every delivery of the message: its body
-   * @return false if it was a duplicate
-   * @throws ReusedKeyException if the group has worked on a message with this key and other content
-   * @throws IllegalStateException if the connection commits every statement by itself
-   * @throws IllegalArgumentException if group or key are empty or too long
+   * Runs the work in the connection's open transaction, unless the group has already processed the message. The caller commits and then acknowledges the message; if this method throws, the caller rolls back. In a Spring transaction, get the connection from {@code DataSourceUtils.getConnection(dataSource)}.
+   * @param connection a connection with auto-commit off
+   * @param group the consumer group, for which the effects happen once
+   * @param messageKey a key that is the same for all deliveries of a message and differs for every other message: a business key, such as the payment's number
+   * @param content data that is identical in every delivery of the message, normally its body
+   * @return false if the message was a duplicate
+   * @throws ReusedKeyException if the group has processed a message with this key and different content
+   * @throws IllegalStateException if the connection is in auto-commit mode
+   * @throws IllegalArgumentException if the group or the key is empty or too long
    */
   public <X extends Exception> boolean once(
       Connection connection, String group, String messageKey, byte[] content, Work<X> work)
@@ -140,13 +135,11 @@ public final class Inbox {
   }
 
   /**
-   * The same without the content: the key alone decides, and a message that has the key of another
-   * one has no effects.
-   *
-   * @return false if the key was known
-   * @throws IllegalStateException if the connection commits every statement by itself
-   * @throws IllegalArgumentException if group or key are empty or too long
-   * @deprecated Message ids repeat, see {@link ReusedKeyException}: tell the content too.
+   * Runs the work in the connection's open transaction without comparing content. Only the key identifies a duplicate, so a different message with the same key has no effects.
+   * @return false if the key was already known
+   * @throws IllegalStateException if the connection is in auto-commit mode
+   * @throws IllegalArgumentException if the group or the key is empty or too long
+   * @deprecated Message ids can repeat (see {@link ReusedKeyException}), so pass the content too.
    */
   @Deprecated
   public <X extends Exception> boolean once(
@@ -179,22 +172,16 @@ public final class Inbox {
   }
 
   /**
-   * Removes rows of messages that were worked on before, some at a time. How long to keep them: as
-   * long as a duplicate may come, which is the retention of the messages at most. A row is old if
-   * this machine's clock and the database's both say so: one of them may be wrong.
-   *
-   * @return how many rows were removed
+   * Deletes the rows of previously processed messages, in batches. Keep rows for as long as a duplicate can arrive, which is at most the retention of the messages. A row counts as old only by both this machine's clock and the database's, because one of them may be wrong.
+   * @return the number of deleted rows
    */
   public int clean(DataSource database, Duration olderThan) throws SQLException {
     return Vendor.clean(database, table, clock, olderThan);
   }
 
   /**
-   * The script that creates the table: the same for every database that has the types {@code
-   * varchar} and {@code bigint}. Keys are compared as they are: on MariaDB and MySQL, whose texts
-   * ignore trailing blanks, they are bytes (UTF-8).
-   *
-   * @param product as {@link java.sql.DatabaseMetaData#getDatabaseProductName} says
+   * Returns the script that creates the table, which is the same for every database with the types {@code varchar} and {@code bigint}. Keys are compared exactly. On MariaDB and MySQL, whose string comparisons ignore trailing spaces, keys are therefore stored as UTF-8 bytes.
+   * @param product the name that {@link java.sql.DatabaseMetaData#getDatabaseProductName} returns
    */
   public static String ddl(String product) {
     // Four bytes for each character.
@@ -212,7 +199,9 @@ public final class Inbox {
         .formatted(type);
   }
 
-  /** Takes the note back, so that a caller that commits all the same does not lose the message. */
+  /**
+   * Deletes the row again, so that the message is not lost if the caller commits despite the failure.
+   */
   private void forget(Connection connection, Entry entry) {
     try (PreparedStatement statement =
         connection.prepareStatement(
@@ -221,7 +210,7 @@ public final class Inbox {
       statement.setString(2, entry.messageKey());
       statement.executeUpdate();
     } catch (SQLException e) {
-      // The transaction is broken and cannot be committed any more: nothing is left to take back.
+      // The transaction is broken and can no longer be committed, so there is nothing to delete.
       rollBack(connection);
     }
   }
@@ -230,7 +219,7 @@ public final class Inbox {
     try {
       connection.rollback();
     } catch (SQLException e) {
-      // A connection that cannot even roll back is lost, and the database rolls back by itself.
+      // A connection that cannot roll back is lost, and the database rolls back automatically.
       Objects.requireNonNull(e);
     }
   }

@@ -1,9 +1,7 @@
 package io.escrowmq.inbox;
 
 /**
- * A message has the key of one that the group has worked on, and other content: it is no duplicate,
- * and nothing was done for it. Happens where a producer sends one {@code Message} object several
- * times, which gives all of them the same message id.
+ * Thrown if a message has the key of a message that the group has already processed, but different content. The message is not a duplicate, and it was not processed. This happens when a producer sends one {@code Message} object several times, which gives all of those messages the same id.
  */
 public final class ReusedKeyException extends IllegalStateException {
 

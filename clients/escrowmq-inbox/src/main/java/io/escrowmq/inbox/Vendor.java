@@ -14,14 +14,20 @@ import java.util.Locale;
 import java.util.Set;
 import javax.sql.DataSource;
 
-/** How databases insert a row unless there is one, and delete old ones. */
+/**
+ * The database-specific SQL for inserting a row unless it exists, and for deleting old rows.
+ */
 enum Vendor {
-  /** A failed statement would end the whole transaction. */
+  /**
+   * On PostgreSQL, a failed statement would abort the whole transaction.
+   */
   POSTGRESQL(" on conflict do nothing", "insert into "),
   MARIADB("", "insert ignore into "),
   OTHER("", "insert into ");
 
-  /** That a column is not there: PostgreSQL; MariaDB, MySQL and H2. */
+  /**
+   * The SQLSTATEs for a missing column: PostgreSQL's, and that of MariaDB, MySQL and H2.
+   */
   private static final Set<String> NO_COLUMN = Set.of("42703", "42S22");
 
   private static final int CLEANED_AT_ONCE = 1000;
@@ -47,9 +53,8 @@ enum Vendor {
   }
 
   /**
-   * False if the row was there; waits for a transaction that has written it and not yet ended.
-   *
-   * @throws ReusedKeyException if the row is that of a message with other content
+   * Inserts the row, and returns false if it already existed. Waits for any open transaction that has written the row.
+   * @throws ReusedKeyException if the row belongs to a message with different content
    */
   boolean insert(Connection connection, String table, Entry entry, long nowMs) throws SQLException {
     String hash = entry.contentHash();
@@ -87,9 +92,7 @@ enum Vendor {
   }
 
   /**
-   * Makes sure that the row is that of the message. On MariaDB and MySQL this also finds keys that
-   * differ and are the same to a table whose columns are texts. Such a row may be younger than what
-   * the transaction sees, unless it asks for a lock.
+   * Verifies that the existing row belongs to the message. On MariaDB and MySQL, this also detects different keys that a table with text columns treats as equal. The query takes a lock there, because the row may be newer than the transaction's snapshot.
    */
   private void compare(Connection connection, String table, Entry entry) throws SQLException {
     String hash = entry.contentHash();
@@ -145,8 +148,7 @@ enum Vendor {
   }
 
   /**
-   * Removes the rows that are old by this clock and by the database's, some at a time; how many it
-   * was.
+   * Deletes, in batches, the rows that are old by both the given clock and the database's. Returns the number of deleted rows.
    */
   static int clean(DataSource database, String table, Clock clock, Duration olderThan)
       throws SQLException {
@@ -169,7 +171,9 @@ enum Vendor {
     return removed;
   }
 
-  /** What the database's clock shows; nothing late if there is no row that could be old. */
+  /**
+   * Returns the database's time, or 0 if the table has no rows.
+   */
   private static long databaseMs(Connection connection, String table) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.setMaxRows(1);

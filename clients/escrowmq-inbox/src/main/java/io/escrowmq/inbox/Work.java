@@ -4,16 +4,14 @@ import java.sql.Connection;
 
 /**
  * The effects of a message.
- *
- * @param <X> what it may throw beside runtime exceptions
+ * @param <X> the checked exception that the work may throw
  */
 @FunctionalInterface
 public interface Work<X extends Exception> {
 
   /**
-   * Does the work, all of it on this connection. Neither commits nor rolls back.
-   *
-   * @throws X if the message is to be delivered again
+   * Does all of the work on the given connection. It must neither commit nor roll back.
+   * @throws X if the message must be redelivered
    */
   void on(Connection connection) throws X;
 }

@@ -13,18 +13,13 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says for good whether a local transaction committed, also while it is still running and after its
- * process died. A transaction that sends messages writes a row {@code 'C'} under its key, which is
- * committed with everything else it does. Who is asked about the key inserts a row {@code 'R'}
- * unless there is one, and reads what is there: the primary key makes the question wait for a
- * transaction that has written its row, and makes one that has not written it fail.
- *
- * <p>The table is the one that a server can ask by itself, see {@code docs/transactions.md}.
- * Immutable, thread-safe. PostgreSQL, MariaDB, MySQL and H2.
+ * Gives a final answer to whether a local transaction committed, even while it is still running or after its process has died. A transaction that sends messages writes a row {@code 'C'} under its key, which is committed together with its other changes. A check-back inserts a row {@code 'R'} unless a row exists, and then reads the row. The primary key makes the check-back wait for a transaction that has written its row, and makes a transaction that has not written it yet fail. <p>A server can also query this table directly; see {@code docs/transactions.md}. Immutable and thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2.
  */
 public final class Journal {
 
-  /** Longest key, characters. */
+  /**
+   * The maximum length of a key, in characters.
+   */
   public static final int MOST_CHARACTERS = 64;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
@@ -41,15 +36,16 @@ public final class Journal {
     this.table = table;
   }
 
-  /** The table {@code escrow_tx} where the connection looks first. */
+  /**
+   * Returns a journal that uses the table {@code escrow_tx} in the connection's default schema.
+   */
   public static Journal create() {
     return new Journal("escrow_tx");
   }
 
   /**
-   * The table {@code escrow_tx} in a schema.
-   *
-   * @throws IllegalArgumentException if the name is not a plain one
+   * Returns a journal that uses the table {@code escrow_tx} in the given schema.
+   * @throws IllegalArgumentException if the name is not a plain identifier
    */
   public static Journal inSchema(String schema) {
     if (!NAME.matcher(schema).matches()) {
@@ -59,7 +55,9 @@ public final class Journal {
     return new Journal(schema + ".escrow_tx");
   }
 
-  /** The script that creates the table, for every database named above. */
+  /**
+   * Returns the script that creates the table, for all supported databases.
+   */
   public static String ddl() {
     return """
     create table escrow_tx (
@@ -71,13 +69,11 @@ public final class Journal {
   }
 
   /**
-   * Writes down that the transaction commits, as a part of it; best as its last statement, because
-   * whoever is asked about it waits from then on.
-   *
-   * @param connection with the open transaction
-   * @param key names the transaction, 1 to 64 characters; never used again
-   * @throws LateCommitException if it may not commit any more: roll back
-   * @throws SQLException if the database fails: roll back
+   * Records, as part of the transaction, that the transaction commits. This should be its last statement, because check-backs for it wait from then on.
+   * @param connection the connection with the open transaction
+   * @param key the transaction's key, 1 to 64 characters; it must never be reused
+   * @throws LateCommitException if the transaction may no longer commit; roll it back
+   * @throws SQLException if the database fails; roll the transaction back
    */
   public void committing(Connection connection, String key) throws SQLException {
     if (key.isEmpty() || key.length() > MOST_CHARACTERS) {
@@ -88,7 +84,7 @@ public final class Journal {
           "the connection commits every statement by itself: switch auto-commit off");
     }
     if (connection.getMetaData().getDatabaseProductName().startsWith("PostgreSQL")) {
-      // There a savepoint costs a round trip and as much as the row.
+      // On PostgreSQL, a savepoint costs a round trip and as much as the row itself.
       if (insert(connection, key, COMMITTED, " on conflict do nothing") == 0) {
         throw new LateCommitException(key);
       }
@@ -101,7 +97,7 @@ public final class Journal {
       if (!isDuplicate(e)) {
         throw e;
       }
-      // The transaction goes on to be usable for whoever wants to look before rolling back.
+      // Keeps the transaction usable, for callers that want to read before rolling back.
       connection.rollback(before);
       LateCommitException late = new LateCommitException(key);
       late.initCause(e);
@@ -110,10 +106,7 @@ public final class Journal {
   }
 
   /**
-   * Names this journal among those of other databases: whoever is asked about a transaction whose
-   * key begins with another name cannot know what became of it. The name is a row of the table, and
-   * made when somebody first asks.
-   *
+   * Returns the name that distinguishes this journal from those of other databases. A journal cannot answer for a transaction whose key begins with another name. The name is a row of the table, created on first use.
    * @return 12 letters and digits
    * @throws SQLException if the database fails
    */
@@ -136,14 +129,15 @@ public final class Journal {
   }
 
   /**
-   * Whether that is a name of this journal. It has several if more than one process asked for it at
-   * the very beginning.
+   * Whether the given name is one of this journal's. A journal has several names if more than one process created one concurrently at first use.
    */
   public boolean hasName(DataSource database, String name) throws SQLException {
     return recorded(database, NAMES + name) != null;
   }
 
-  /** Whether the journal has no transaction, decided or not. */
+  /**
+   * Whether the journal has no transaction, decided or not.
+   */
   public boolean isEmpty(DataSource database) throws SQLException {
     return committingEach(
         database,
@@ -153,26 +147,24 @@ public final class Journal {
   }
 
   /**
-   * What is written down about a transaction. Unlike {@link #hasCommitted} this writes nothing, so
-   * a transaction without an answer may still commit.
+   * Returns the recorded outcome of a transaction. Unlike {@link #hasCommitted}, this method writes nothing, so a transaction without a recorded outcome may still commit.
    */
   public Optional<Boolean> written(DataSource database, String key) throws SQLException {
     return Optional.ofNullable(recorded(database, key)).map(COMMITTED::equals);
   }
 
   /**
-   * Whether the transaction committed; from now on the answer is the same.
-   *
-   * @return empty if it cannot be said now: the transaction is about to commit, or the database is
-   *     busy; ask again
-   * @throws SQLException if the database does not answer or refuses
+   * Determines whether the transaction committed. The answer is final.
+   * @return empty if the outcome cannot be determined now, because the transaction is about to commit or the database is busy; retry later
+   * @throws SQLException if the database does not respond or rejects the statements
    */
   public Optional<Boolean> hasCommitted(DataSource database, String key) throws SQLException {
     try (Connection connection = database.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
       int isolation = connection.getTransactionIsolation();
       connection.setAutoCommit(true);
-      // Under repeatable read MariaDB deadlocks here, and a row that was waited for stays unseen.
+      // Under repeatable read, MariaDB deadlocks here, and a row that the query waited for stays
+      // invisible.
       connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
       try {
         return settle(connection, key);
@@ -189,8 +181,7 @@ public final class Journal {
   }
 
   /**
-   * Removes the rows of transactions about which nobody will be asked any more: the server
-   * acknowledged their decision some minutes ago.
+   * Deletes the rows of transactions that will get no more check-backs, because the server acknowledged their decision several minutes ago.
    */
   public void forget(DataSource database, Collection<String> keys) throws SQLException {
     committingEach(
@@ -207,13 +198,17 @@ public final class Journal {
         });
   }
 
-  /** Something to do on a connection. */
+  /**
+   * An action on a connection.
+   */
   @FunctionalInterface
   private interface OnConnection<T extends @Nullable Object> {
     T apply(Connection connection) throws SQLException;
   }
 
-  /** On a connection that commits every statement by itself. */
+  /**
+   * Runs the action on a connection in auto-commit mode.
+   */
   private static <T extends @Nullable Object> T committingEach(
       DataSource database, OnConnection<T> action) throws SQLException {
     try (Connection connection = database.getConnection()) {
@@ -235,7 +230,9 @@ public final class Journal {
     return text(connection, "select state from " + table + " where tx_id = ?", key);
   }
 
-  /** The first column of the first row. */
+  /**
+   * Returns the first column of the first row.
+   */
   private static @Nullable String text(Connection connection, String query, String parameter)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(query)) {
@@ -265,7 +262,8 @@ public final class Journal {
         connection.prepareStatement(
             "insert into " + table + " (tx_id, state) values (?, ?)" + end)) {
       if (!state.equals(COMMITTED)) {
-        // The application's own transaction has its own time, and a limit costs as much as the row.
+        // The application's transaction has its own timeout, and setting one costs as much as
+        // writing the row.
         statement.setQueryTimeout(STATEMENT_SECONDS);
       }
       statement.setString(1, key);
@@ -278,15 +276,17 @@ public final class Journal {
     return String.valueOf(e.getSQLState()).startsWith(INTEGRITY);
   }
 
-  /** A transaction in flight, a deadlock, a statement that took too long. */
+  /**
+   * Whether the failure is due to a transaction in flight, a deadlock or a statement timeout.
+   */
   private static boolean isBusy(SQLException e) {
     String state = String.valueOf(e.getSQLState());
     return e instanceof SQLTimeoutException
         || state.startsWith("40") // serialization failure, deadlock
-        || state.equals("57014") // PostgreSQL, H2: cancelled after its time
+        || state.equals("57014") // PostgreSQL, H2: canceled by the statement timeout
         || state.equals("55P03") // PostgreSQL: lock not available
-        || state.equals("HYT00") // H2: lock time-out
-        || state.equals("70100") // MariaDB: interrupted after its time
-        || e.getErrorCode() == 1205; // MariaDB: lock wait time-out
+        || state.equals("HYT00") // H2: lock timeout
+        || state.equals("70100") // MariaDB: interrupted by the statement timeout
+        || e.getErrorCode() == 1205; // MariaDB: lock wait timeout
   }
 }

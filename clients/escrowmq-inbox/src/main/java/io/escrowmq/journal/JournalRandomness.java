@@ -2,14 +2,18 @@ package io.escrowmq.journal;
 
 import java.util.UUID;
 
-/** Names that no other journal has. */
+/**
+ * Generates unique names for journals.
+ */
 final class JournalRandomness {
 
   private static final int CHARACTERS = 12;
 
   private JournalRandomness() {}
 
-  /** 12 letters and digits. */
+  /**
+   * Returns 12 random letters and digits.
+   */
   static String name() {
     return UUID.randomUUID().toString().replace("-", "").substring(0, CHARACTERS);
   }

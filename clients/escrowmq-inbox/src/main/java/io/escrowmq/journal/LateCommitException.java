@@ -3,8 +3,7 @@ package io.escrowmq.journal;
 import java.sql.SQLException;
 
 /**
- * The server asked what became of the local transaction before that had said it, and was told that
- * it will not commit. So it must not: roll it back, and begin again under another key.
+ * Thrown if a check-back for the local transaction arrived before the transaction recorded its commit. The server was told that the transaction will not commit, so it must not. Roll it back, and start again with another key.
  */
 public final class LateCommitException extends SQLException {
 

@@ -1,4 +1,6 @@
-/** For producers with a database: what became of a local transaction, as a row of a table. */
+/**
+ * For producers with a database: records the outcome of a local transaction as a row of a table.
+ */
 @NullMarked
 package io.escrowmq.journal;
 

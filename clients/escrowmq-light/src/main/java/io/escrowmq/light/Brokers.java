@@ -14,12 +14,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The brokers that a client has heard of. Thread-safe; nothing here blocks. */
+/**
+ * Keeps a channel to each broker that has appeared in a route, and sends the heartbeats. Thread-safe and non-blocking.
+ */
 final class Brokers implements Link.Owner {
 
   static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** While no route has named a broker. */
+  /**
+   * The interval between route lookups while no broker is known.
+   */
   private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Transport transport;
@@ -28,7 +32,9 @@ final class Brokers implements Link.Owner {
   private final Consumer<String> refresh;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
 
-  /** For each broker a topic whose route tells where it is. */
+  /**
+   * Maps each broker name to a topic whose route contains the broker's address.
+   */
   private final Map<String, String> topics = new ConcurrentHashMap<>();
 
   private final Set<String> producerGroups = ConcurrentHashMap.newKeySet();
@@ -36,7 +42,9 @@ final class Brokers implements Link.Owner {
   private long greetedNanos;
   private long searchedNanos;
 
-  /** Answers the requests of brokers, as {@link Link.Owner#asked}. */
+  /**
+   * Handles requests sent by brokers; see {@link Link.Owner#asked}.
+   */
   @FunctionalInterface
   interface Requests {
     int asked(Link from, Frame request);
@@ -51,7 +59,9 @@ final class Brokers implements Link.Owner {
     this.searchedNanos = greetedNanos;
   }
 
-  /** The route of a topic says where a broker is. */
+  /**
+   * Records a broker's address from the route of a topic, and returns the broker's channel.
+   */
   Link learn(String name, Address address, String topic) {
     topics.put(name, topic);
     Link link = links.computeIfAbsent(name, unused -> new Link(name, address, transport, this));
@@ -59,7 +69,9 @@ final class Brokers implements Link.Owner {
     return link;
   }
 
-  /** One that a route has named. */
+  /**
+   * Returns the channel to a broker that has appeared in a route.
+   */
   Link named(String name) {
     Link link = links.get(name);
     if (link == null) {
@@ -69,7 +81,9 @@ final class Brokers implements Link.Owner {
     return link;
   }
 
-  /** Tells every broker, now and whenever it connects, that this client is in a producer group. */
+  /**
+   * Registers this client in a producer group with every broker, immediately and on every reconnect.
+   */
   void produceAs(String group) {
     if (producerGroups.add(group)) {
       links.values().forEach(Link::greetAgain);
@@ -77,9 +91,8 @@ final class Brokers implements Link.Owner {
   }
 
   /**
-   * Stays connected to all of them from now on: any may have a question or a reply for this client.
-   *
-   * @param topic one whose route names them all
+   * Keeps connections to all brokers open, because any broker may have a check-back or a reply for this client.
+   * @param topic a topic whose route lists all brokers
    */
   void keepAll(String topic) {
     if (everyBroker == null) {
@@ -88,7 +101,9 @@ final class Brokers implements Link.Owner {
     }
   }
 
-  /** For the timer's thread. */
+  /**
+   * Expires overdue requests, sends heartbeats and reconnects. Called on the timer thread.
+   */
   void sweep(long nowNanos) {
     String topic = everyBroker;
     boolean greets = nowNanos - greetedNanos >= HEARTBEAT_NANOS;

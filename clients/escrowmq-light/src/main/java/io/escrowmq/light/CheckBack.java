@@ -1,20 +1,15 @@
 package io.escrowmq.light;
 
 /**
- * Answers a broker's question about a transaction that nobody decided. The question may go to any
- * client of the producer group, also to one that never saw the transaction, and may come more than
- * once.
+ * Answers a broker's check-back for an undecided transaction. The check-back may go to any client of the producer group, including one that never saw the transaction, and may be repeated.
  */
 @FunctionalInterface
 public interface CheckBack {
 
   /**
-   * What became of the application's own transaction. May block; an exception means {@link
-   * Outcome#UNKNOWN}.
-   *
-   * @param key as given to {@link EscrowClient#begin}
-   * @return {@link Outcome#ROLLBACK} only if it can no longer commit: "no row found" does not say
-   *     that while it may still be running
+   * Returns the outcome of the application's local transaction. May block; an exception is treated as {@link Outcome#UNKNOWN}.
+   * @param key the key passed to {@link EscrowClient#begin}
+   * @return {@link Outcome#ROLLBACK} only if the local transaction can no longer commit. A missing row does not prove that while the transaction may still be running
    */
   Outcome outcomeOf(String key) throws Exception;
 }

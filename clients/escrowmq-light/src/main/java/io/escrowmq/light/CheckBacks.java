@@ -14,14 +14,18 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the application answer the questions of brokers about its transactions. Thread-safe. */
+/**
+ * Passes the check-backs of brokers to the application and sends the outcomes back. Thread-safe.
+ */
 final class CheckBacks {
 
   private static final Logger log = LoggerFactory.getLogger(CheckBacks.class);
 
   private static final int THREADS = 4;
 
-  /** A question beyond these gets no answer, and comes again. */
+  /**
+   * Check-backs beyond this limit are dropped; the broker repeats them.
+   */
   private static final int MOST_WAITING = 2_000;
 
   private final Transport transport;
@@ -34,9 +38,11 @@ final class CheckBacks {
           TimeUnit.MINUTES,
           new LinkedBlockingQueue<>(MOST_WAITING),
           Transport.daemons("check-back"),
-          (question, pool) -> log.debug("A question about a transaction is left to come again"));
+          (question, pool) -> log.debug("Dropped a check-back; the broker will repeat it"));
 
-  /** Answers for one producer group. May block. */
+  /**
+   * Resolves the transaction outcomes of one producer group. May block.
+   */
   @FunctionalInterface
   interface Answers {
     Outcome outcomeOf(String key, StoredMessage held) throws Exception;
@@ -47,7 +53,9 @@ final class CheckBacks {
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /** Throws {@link IllegalStateException} if somebody answers for the group already. */
+  /**
+   * Registers a group's resolver. Throws {@link IllegalStateException} if the group already has one.
+   */
   void add(String group, Answers answers) {
     if (byGroup.putIfAbsent(group, answers) != null) {
       throw new IllegalStateException(
@@ -55,7 +63,9 @@ final class CheckBacks {
     }
   }
 
-  /** Does not block. */
+  /**
+   * Queues a check-back. Does not block.
+   */
   void asked(Link broker, Frame question) {
     threads.execute(() -> answer(broker, question));
   }
@@ -80,10 +90,10 @@ final class CheckBacks {
             .with("commitOrRollback", numberOf(outcomeOf(answers, key, held)));
     Futures.then(
         Exchange.begin(
-            transport, new Exchange.Ask(broker, end, "answering for transaction " + key)),
+            transport, new Exchange.Ask(broker, end, "answering the check-back for transaction " + key)),
         (answer, failure) -> {
           if (failure != null) {
-            log.warn("{}; unless it is decided, the broker asks again", failure.getMessage());
+            log.warn("{}; the broker will check back again unless the transaction is decided", failure.getMessage());
           }
         });
   }
@@ -91,8 +101,8 @@ final class CheckBacks {
   private static Outcome outcomeOf(Answers answers, String key, StoredMessage held) {
     try {
       return Objects.requireNonNull(answers.outcomeOf(key, held), "the outcome is null");
-    } catch (Exception e) { // whatever the application throws
-      log.warn("The check-back failed for transaction {}: it is asked again later", key, e);
+    } catch (Exception e) { // any exception from application code
+      log.warn("The check-back failed for transaction {}; the broker will retry later", key, e);
       return Outcome.UNKNOWN;
     }
   }
@@ -105,7 +115,9 @@ final class CheckBacks {
     };
   }
 
-  /** Questions are dropped, and those who answer them interrupted; brokers ask somebody else. */
+  /**
+   * Drops queued check-backs and interrupts running ones. Brokers then check back with another client.
+   */
   void close() {
     threads.shutdownNow();
   }

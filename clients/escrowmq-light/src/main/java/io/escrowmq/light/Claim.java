@@ -17,17 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a broker knows of one reader of a queue: the offset that it has reached, and in order its
- * lock. Of a broadcast it knows neither. Thread-safe; nothing here blocks.
+ * Manages the broker-side state of one queue reader: the committed offset and, for ordered consumption, the queue lock. A broadcast reader has neither. Thread-safe and non-blocking.
  */
 final class Claim {
 
   private static final Logger log = LoggerFactory.getLogger(Claim.class);
 
-  /** What was done within this time comes again if the client dies. */
+  /**
+   * Messages processed within this interval are redelivered if the client crashes.
+   */
   private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** Brokers keep a lock for a minute. */
+  /**
+   * How long the client relies on a lock. Brokers keep a lock for one minute.
+   */
   private static final long LOCK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -42,7 +45,9 @@ final class Claim {
 
   private volatile long lockedNanos;
 
-  /** A broker that starts anew has forgotten the lock. */
+  /**
+   * The connection on which the lock was acquired. A restarted broker has lost the lock.
+   */
   private volatile @Nullable Connection lockedOver;
 
   private volatile long committed = Group.NO_OFFSET;
@@ -52,19 +57,17 @@ final class Claim {
   private volatile CompletableFuture<?> renewal = Futures.DONE;
 
   /**
-   * Where a broadcast begins.
-   *
-   * @param offset {@link Group#NO_OFFSET} if that is not known
-   * @param sinceMs then with the messages stored since this time; 0 for the queue's end
+   * The position at which a broadcast reader starts.
+   * @param offset the first offset, or {@link Group#NO_OFFSET} if unknown
+   * @param sinceMs if the offset is unknown, start with the messages stored since this time; 0 for the end of the queue
    */
   record Place(long offset, long sinceMs) {
     static final Place END = new Place(Group.NO_OFFSET, 0);
   }
 
   /**
-   * Tells the broker nothing yet.
-   *
-   * @param owner of the lock: not the client, whose last subscription may still have a message
+   * Creates the ownership without contacting the broker.
+   * @param owner the id of the lock owner. This is not the client id, because the client's previous subscription may still be processing a message
    */
   Claim(Session session, Listening listening, QueueName queue, String owner) {
     this.session = session;
@@ -88,7 +91,9 @@ final class Claim {
     return group.manner() == Group.Manner.BROADCAST;
   }
 
-  /** Where to begin; {@link Group#NO_OFFSET} while another member has the lock. */
+  /**
+   * Returns the start offset, or {@link Group#NO_OFFSET} while another member holds the lock.
+   */
   CompletableFuture<Long> take(Place place) {
     if (!isBroadcast()) {
       CompletableFuture<Boolean> locked = locks() ? lock() : Futures.DONE;
@@ -110,7 +115,9 @@ final class Claim {
     return !lockOwner.isEmpty();
   }
 
-  /** A new group begins at 0, and its first pull is told where the oldest message is. */
+  /**
+   * Fetches an offset. A new group starts at 0; the response to its first pull gives the offset of the oldest message.
+   */
   private CompletableFuture<Long> offset(Request request) {
     Exchange.Ask ask = ask(request, Set.of(Codes.NOTHING_STORED), () -> true);
     return Exchange.begin(session.transport(), ask)
@@ -121,7 +128,9 @@ final class Claim {
         });
   }
 
-  /** Never behind the last words. */
+  /**
+   * Acquires or renews the lock. No lock request is sent after {@link #giveUp}.
+   */
   private CompletableFuture<Boolean> lock() {
     CompletableFuture<Boolean> locked = new CompletableFuture<>();
     synchronized (this) {
@@ -147,12 +156,16 @@ final class Claim {
         });
   }
 
-  /** False if the order is at risk, because another member may have the lock. */
+  /**
+   * Returns false if ordering is at risk because another member may hold the lock.
+   */
   boolean isSafe() {
     return !locks() || session.clock().nanos() - lockedNanos < LOCK_NANOS;
   }
 
-  /** For the timer's thread. Without an answer the lock lasts as long as it did. */
+  /**
+   * Renews the lock when due. Called on the timer thread. Without a response, the lock keeps its previous expiry.
+   */
   void renewIfDue(long nowNanos) {
     Connection now = broker.ready();
     if (locks()
@@ -170,7 +183,9 @@ final class Claim {
     return session.askPatiently(ask(request, Codes.NOTHING_PULLED, () -> !progress.isClosed()));
   }
 
-  /** For the timer's thread. What fails is said again the next time, and by each pull. */
+  /**
+   * Commits the offset when due. Called on the timer thread. A failed commit is retried at the next interval, and every pull also carries the offset.
+   */
   void commitIfDue(long offset, long nowNanos) {
     if (!isBroadcast()
         && offset != committed
@@ -183,9 +198,8 @@ final class Claim {
   }
 
   /**
-   * The last words, behind all earlier ones.
-   *
-   * @param quiet false if a listener still has a message: then the lock stays until it runs out
+   * Commits the final offset and unlocks the queue, after any pending commit or renewal has completed.
+   * @param quiet false if a listener is still processing a message; the lock is then left to expire
    */
   CompletableFuture<?> giveUp(long offset, boolean quiet) {
     synchronized (this) {
@@ -198,7 +212,7 @@ final class Claim {
               .handle((answer, failure) -> {
                 if (failure != null && offset != committed) {
                   log.warn(
-                      "Messages of {} come again to group {}: {}",
+                      "Messages of {} will be redelivered to group {}: {}",
                       queue,
                       group.name(),
                       Futures.failureOf(failure).getMessage());

@@ -3,7 +3,9 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.Codes;
 import org.jspecify.annotations.Nullable;
 
-/** Something that was asked of a server did not happen, or is not known to have happened. */
+/**
+ * Thrown when a request to a server failed or its outcome is unknown.
+ */
 public final class ClientException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -11,25 +13,33 @@ public final class ClientException extends RuntimeException {
   private final Kind kind;
   private final int code;
 
-  /** What a program can do about it. */
+  /**
+   * The category of a failure, which determines how the caller can react.
+   */
   public enum Kind {
-    /** The server said no, and would again; nothing changed. The message says what to correct. */
+    /**
+     * The server rejected the request and would reject a retry; nothing changed. The exception message says what to correct.
+     */
     REFUSED,
-    /** No server took it in time; nothing changed. It may be tried again. */
+    /**
+     * No server accepted the request before the timeout; nothing changed. The request may be retried.
+     */
     UNAVAILABLE,
-    /** Too many messages of this client are unanswered; nothing was sent. Send more slowly. */
+    /**
+     * This client has too many messages in flight; nothing was sent. Reduce the send rate.
+     */
     BUSY,
     /**
-     * It may have happened. To send the message again may store it twice, unless it has an {@link
-     * Outgoing#idempotencyKey}. A decision may be repeated.
+     * The request may have taken effect. Resending the message may store it twice, unless it has an {@link Outgoing#idempotencyKey}. A commit or rollback may safely be repeated.
      */
     OUTCOME_UNKNOWN,
     /**
-     * The transaction was decided otherwise, or its key is in use; or an idempotency key belongs to
-     * another message, or to one that was stored and is deleted by now. Nothing changed.
+     * The transaction has the opposite decision or its key is in use; or an idempotency key belongs to a different message, or to a message that was stored and has since been deleted. Nothing changed.
      */
     CONFLICT,
-    /** The request is stored, and no reply came in time. It may still be worked on. */
+    /**
+     * The request message is stored, but no reply arrived before the timeout. The request may still be processed.
+     */
     NO_REPLY
   }
 
@@ -47,12 +57,16 @@ public final class ClientException extends RuntimeException {
     this(kind, message, null);
   }
 
-  /** The protocol's code of the last refusal; {@link Codes#NONE} if there was none. */
+  /**
+   * Returns the protocol code of the last error response, or {@link Codes#NONE} if there was none.
+   */
   int code() {
     return code;
   }
 
-  /** Why, for programs. */
+  /**
+   * Returns the category of this failure.
+   */
   public Kind kind() {
     return kind;
   }

@@ -3,21 +3,29 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.ClientClock;
 import java.util.concurrent.TimeUnit;
 
-/** How a client and its subscriptions end. */
+/**
+ * Runs the shutdown of a client or a subscription with a deadline.
+ */
 final class Closing {
 
-  /** Below the 30 s after which Kubernetes and Spring Boot stop waiting. */
+  /**
+   * Less than the 30 s shutdown grace period of Kubernetes and Spring Boot.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private Closing() {}
 
-  /** What is done until a deadline; it cleans up even if its thread is interrupted. */
+  /**
+   * Shutdown work that is bounded by a deadline. Must clean up even if the thread is interrupted.
+   */
   @FunctionalInterface
   interface Steps {
     void until(long deadlineNanos) throws InterruptedException;
   }
 
-  /** On this thread; but a listener would wait for itself, and gets another one. */
+  /**
+   * Runs the task on the calling thread. A listener thread would wait for itself, so its task runs on a new thread.
+   */
   static void run(ClientClock clock, Steps steps) {
     if (Thread.currentThread() instanceof Workers.Worker) {
       new Thread(() -> run(clock, steps), "escrowmq-closing").start();

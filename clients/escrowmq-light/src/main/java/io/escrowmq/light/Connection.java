@@ -23,11 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One TCP connection, with a thread that opens it and then reads. When it ends, so does every call
- * on it. Thread-safe; only {@link #flush} blocks.
- *
- * <p>It uses the streams of a socket, because a channel is closed for everybody as soon as one
- * thread that writes is interrupted.
+ * A TCP connection with one thread that connects and then reads. Closing the connection fails all its in-flight calls. Thread-safe; only {@link #flush} blocks. <p>Socket streams are used because a channel would be closed for all threads as soon as one writing thread is interrupted.
  */
 final class Connection {
 
@@ -36,10 +32,14 @@ final class Connection {
   private static final int CONNECT_MS = 3_000;
   private static final int READ_BUFFER_BYTES = 64 << 10;
 
-  /** So long a silence with a request overdue ends the connection. */
+  /**
+   * The connection is closed when a request has timed out and nothing has been received for this long.
+   */
   private static final long DEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(Request.USUAL_LIMIT_MS);
 
-  /** So long a silence is a reason to ask whether the broker has moved. */
+  /**
+   * After this long without a response, the client checks whether the broker has moved.
+   */
   private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Address address;
@@ -52,12 +52,18 @@ final class Connection {
   private final AtomicReference<@Nullable IOException> end = new AtomicReference<>();
   private volatile long heardNanos;
 
-  /** Since when an answer is missed, unless something was heard later. The timer's. */
+  /**
+   * The start of the silence in which a request timed out; obsolete once a later frame is received. Used only by the timer thread.
+   */
   private long missedSinceNanos;
 
-  /** Hears what no call waits for. Must not block. */
+  /**
+   * Receives server-initiated requests and the close event. Must not block.
+   */
   interface Watcher {
-    /** A request of the server; returns the code of the answer, if it wants one. */
+    /**
+     * Handles a request from the server and returns the response code, which is sent unless the request is one-way.
+     */
     int asked(Frame request);
 
     void ended(Connection connection, IOException why);
@@ -72,7 +78,9 @@ final class Connection {
     this.missedSinceNanos = heardNanos - 1;
   }
 
-  /** Begins to connect; calls wait for that. */
+  /**
+   * Starts connecting. Calls are queued until the connection is established.
+   */
   void start() {
     Transport.daemons("reader-" + address).newThread(this::run).start();
   }
@@ -80,7 +88,7 @@ final class Connection {
   private void run() {
     try {
       socket.setTcpNoDelay(true);
-      // What was not sent when the connection is given up must not arrive minutes later.
+      // Discard unsent data on close, so that it cannot reach the server minutes later.
       socket.setSoLinger(true, 0);
       socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MS);
       Socket secured = transport.secured(socket, address);
@@ -114,7 +122,9 @@ final class Connection {
     }
   }
 
-  /** Queues a request; it is written by the next flush. */
+  /**
+   * Queues a request, which the next flush writes.
+   */
   void call(Request request, long limitNanos, Call.Receiver receiver) {
     int opaque = opaques.incrementAndGet();
     byte[] body = request.body();
@@ -134,7 +144,9 @@ final class Connection {
     }
   }
 
-  /** Writes on this thread, which may have to wait for the server. */
+  /**
+   * Writes the queued frames on the calling thread, which may block on the socket.
+   */
   void flush() {
     outbox.flush(unanswered.size() > 1);
   }
@@ -144,9 +156,8 @@ final class Connection {
   }
 
   /**
-   * Ends the calls that are overdue, and the connection if the server says nothing at all.
-   *
-   * @return true if the server is suspiciously silent
+   * Fails the calls that have timed out, and closes the connection if the server has stopped responding altogether.
+   * @return true if the server has been silent long enough to be suspect
    */
   boolean sweep(long nowNanos) {
     long heard = heardNanos;
@@ -192,7 +203,9 @@ final class Connection {
     return end.get() == null;
   }
 
-  /** Closes the plain socket: TLS would wait for a write that stands still. */
+  /**
+   * Closes the underlying plain socket, because closing the TLS socket would wait for a stalled write.
+   */
   void close(IOException why) {
     if (end.compareAndSet(null, why)) {
       try {

@@ -5,13 +5,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The messages of one answer, whose leases are renewed together. Thread-safe. */
+/**
+ * The messages of one fetch response, whose leases are renewed together. Thread-safe.
+ */
 final class Delivery {
 
-  /** A listener that has not come back for so long hangs, and others get its messages. */
+  /**
+   * A listener that has not returned for this long counts as stalled, and its leases are left to expire.
+   */
   private static final long MOST_STILL_NANOS = TimeUnit.MINUTES.toNanos(30);
 
-  /** So two renewals may fail. */
+  /**
+   * Allows two renewals to fail before the lease expires.
+   */
   private static final int RENEWALS_PER_LEASE = 3;
 
   private final List<Held> leases;
@@ -26,12 +32,16 @@ final class Delivery {
     this.open = new AtomicInteger(leases.size());
   }
 
-  /** A listener has come back from some of its messages. */
+  /**
+   * Records that a listener has returned from some messages of this batch.
+   */
   void progressed(long nowNanos) {
     progressNanos = nowNanos;
   }
 
-  /** One of them needs no renewal any more; true if it was the last. */
+  /**
+   * Records that one message needs no further renewal. Returns true if that was the last message.
+   */
   boolean endsWithOne() {
     return open.decrementAndGet() == 0;
   }
@@ -40,7 +50,9 @@ final class Delivery {
     return nowNanos - progressNanos >= MOST_STILL_NANOS;
   }
 
-  /** For the timer's thread. */
+  /**
+   * Renews the leases when due. Called on the timer thread.
+   */
   void renewIfDue(Duration lease, long nowNanos) {
     if (nowNanos - renewedNanos >= lease.toNanos() / RENEWALS_PER_LEASE && !hangs(nowNanos)) {
       renewedNanos = nowNanos;

@@ -18,7 +18,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of EscrowMQ: one for an application, shared by all its threads, virtual ones too.
+ * A client for EscrowMQ. Create one per application and share it among all threads, including
+ * virtual threads.
  *
  * <pre>{@code
  * try (EscrowClient client = EscrowClient.at("127.0.0.1:9876").start()) {
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>When an answer is missing, the client sends again until its time-out, and the broker stores
- * the message once. Methods throw {@link IllegalStateException} once the client is closed.
+ * <p>If a response is lost, the client retries until its timeout, and the broker stores the message
+ * only once. Methods throw {@link IllegalStateException} after the client is closed.
  */
 public final class EscrowClient implements AutoCloseable {
 
@@ -46,7 +47,7 @@ public final class EscrowClient implements AutoCloseable {
     Session.Ids ids = new Session.Ids();
     String clientId = "light-" + ProcessHandle.current().pid() + "-" + ids.next();
     Routes routes = new Routes(transport, settings.servers, clientId, this::asked);
-    // Also without transactions: Apache RocketMQ passes replies only to producers.
+    // Needed even without transactions: Apache RocketMQ pushes replies only to producers.
     routes.brokers().produceAs(settings.producerGroup);
     this.checkBacks = new CheckBacks(transport);
     this.session =
@@ -67,20 +68,17 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   /**
-   * The settings of a new client.
-   *
-   * @param servers their name server ports, {@code host:9876}; several separated by semicolons or
-   *     commas
-   * @throws IllegalArgumentException if that is no such list
+   * Returns a builder for a new client.
+   * @param servers the name server addresses as {@code host:9876}, separated by semicolons or commas
+   * @throws IllegalArgumentException if the list is malformed
    */
   public static Builder at(String servers) {
     return new Builder(servers);
   }
 
   /**
-   * Sends a message, and waits until a broker has stored it.
-   *
-   * @throws ClientException if it is not known to be stored within the time-out
+   * Sends a message and waits until a broker has stored it.
+   * @throws ClientException if the message is not known to be stored within the timeout
    */
   public Sent send(Outgoing message) {
     requireUsable();
@@ -89,11 +87,8 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   /**
-   * Sends a message without waiting. Only messages with one ordering key keep their order.
-   *
-   * @return completes on one of a few threads of this client, which callbacks share; fails with a
-   *     {@link ClientException}, which is {@code BUSY} while 8,192 messages or 32 MiB are
-   *     unanswered
+   * Sends a message asynchronously. Order is preserved only among messages with the same ordering key.
+   * @return a future that completes on a small thread pool shared by all callbacks of this client. A failure is a {@link ClientException}, of kind {@code BUSY} while 8,192 messages or 32 MiB are in flight
    */
   public CompletableFuture<Sent> sendAsync(Outgoing message) {
     requireUsable();
@@ -101,11 +96,8 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   /**
-   * Sends messages together, and waits until all have ended. Each is stored or not by itself; for
-   * all or none, {@link #begin} a transaction.
-   *
-   * @return a completed future for each message, in their order: {@code join()} gives the place or
-   *     throws with its {@link ClientException} as the cause
+   * Sends several messages and waits until all sends have completed. Each message succeeds or fails independently; for atomicity, {@link #begin} a transaction.
+   * @return a completed future for each message, in the same order: {@code join()} returns the send result or throws with a {@link ClientException} as the cause
    */
   public List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
     requireUsable();
@@ -118,26 +110,22 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   /**
-   * Sends a message, and waits for the {@link Received#reply} of a listener.
-   *
-   * @param patience for both together
-   * @throws ClientException {@code NO_REPLY} if the message is stored and no reply came in time;
-   *     else as {@link #send}
+   * Sends a message and waits for a listener's {@link Received#reply}.
+   * @param patience the total timeout for the send and the reply
+   * @throws ClientException {@code NO_REPLY} if the message is stored but no reply arrived in time; otherwise as for {@link #send}
    */
   public byte[] request(Outgoing message, Duration patience) {
     return new Wire(this).request(message, patience).body();
   }
 
   /**
-   * Transactions of a producer group, and answers for them from now on: as {@link
-   * Builder#transactions}, for an application that learns the group's name later, or has several.
-   *
-   * @throws IllegalStateException if this client answers for the group already
+   * Returns the transactions of a producer group and starts answering the group's check-backs. An alternative to {@link Builder#transactions} for applications that learn the group name later or have several groups.
+   * @throws IllegalStateException if this client already answers check-backs for the group
    */
   public Transactions transactions(String group, CheckBack answers) {
     Objects.requireNonNull(answers, "answers");
-    // A half message of an official producer in this group has an id that the application never
-    // chose: not to know it says nothing.
+    // A half message from an official producer in this group has an id that the application did not
+    // choose, so the application cannot know its outcome.
     answerFor(
         group,
         (key, held) ->
@@ -163,30 +151,28 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   /**
-   * A new transaction; nothing is sent before its first message.
-   *
-   * @param key names it for the {@link CheckBack}: unique within the producer group and never used
-   *     again; 1 to 255 bytes of UTF-8
+   * Begins a transaction. Nothing is sent before the first message.
+   * @param key identifies the transaction to the {@link CheckBack}. Must be unique within the producer group and never reused; 1 to 255 bytes of UTF-8
    * @throws IllegalStateException if the client was started without {@link Builder#transactions}
    */
   public Transaction begin(String key) {
     if (transactions == null) {
       throw new IllegalStateException(
-          "nobody would answer for this transaction after a crash: start the client with transactions(group, checkBack)");
+          "no check-back handler could resolve this transaction after a crash: start the" + " client with transactions(group, checkBack)");
     }
     return transactions.begin(key);
   }
 
-  /** Has a listener get messages one by one, until the subscription or the client is closed. */
+  /**
+   * Subscribes a listener that receives messages one at a time, until the subscription or the client is closed.
+   */
   public Subscription listen(Listening listening, Listener<Received> listener) {
     return listen(listening, 1, messages -> listener.handle(messages.get(0)));
   }
 
   /**
-   * Has a listener get the messages that are there, several at a time; it does not wait for more.
-   * If it fails on several, it gets them again one by one.
-   *
-   * @param most 1 to 256; to 1,024 {@link Listening#byQueue} and for a broadcast
+   * Subscribes a listener that receives the available messages in batches; the client does not wait to fill a batch. If the listener fails on a batch, the messages are passed again one at a time.
+   * @param most the maximum batch size: 1 to 256, or up to 1,024 with {@link Listening#byQueue} or a broadcast
    */
   public Subscription listen(Listening listening, int most, Listener<List<Received>> listener) {
     int limit = listening.pops() ? Listening.MOST_AT_ONCE : Listening.MOST_PULLED;
@@ -228,7 +214,9 @@ public final class EscrowClient implements AutoCloseable {
     }
   }
 
-  /** Listeners that finish their last messages may still send. */
+  /**
+   * Throws if the client is closed or closing. Listeners that are finishing their last messages may still send.
+   */
   void requireUsable() {
     if (session.transport().isClosed()
         || (closing && !(Thread.currentThread() instanceof Workers.Worker))) {
@@ -237,10 +225,7 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   /**
-   * Closes the subscriptions, waits for unanswered messages, and ends connections and threads; all
-   * within about 20 s. What is unanswered then fails. Open transactions stay open, and brokers ask
-   * another client about them. Called by a listener, it returns at once and does that in the
-   * background.
+   * Closes the subscriptions, waits for in-flight messages, and shuts down connections and threads, all within about 20 s. Sends that are still in flight then fail. Open transactions stay open, and brokers check back with another client. When called from a listener, returns immediately and closes in the background.
    */
   @Override
   public void close() {
@@ -269,12 +254,14 @@ public final class EscrowClient implements AutoCloseable {
 
   static Duration positive(String what, Duration time) {
     if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(1)) > 0) {
-      throw new IllegalArgumentException(what + " is 1 ms to a day, not " + time);
+      throw new IllegalArgumentException(what + " must be between 1 ms and one day, not " + time);
     }
     return time;
   }
 
-  /** Collects the settings. Not thread-safe. */
+  /**
+   * Builds an {@link EscrowClient}. Not thread-safe.
+   */
   public static final class Builder {
 
     private final List<Address> servers;
@@ -292,20 +279,20 @@ public final class EscrowClient implements AutoCloseable {
           (each.isEmpty() ? List.of(servers) : each).stream().map(Address::parse).toList();
     }
 
-    /** Signs every request, for servers that ask who their clients are. */
+    /**
+     * Signs every request with these credentials, for servers that require authentication.
+     */
     public Builder user(String name, String secret) {
       if (name.isEmpty() || secret.isEmpty()) {
-        throw new IllegalArgumentException("a user has a name and a secret; one of them is empty");
+        throw new IllegalArgumentException("the user name and the secret must not be empty");
       }
       signer = new Signer(name, secret);
       return this;
     }
 
     /**
-     * Encrypts every connection. A server's certificate must be trusted by the context, and name
-     * the host under which the server is reached: that given here, and the one that it advertises.
-     *
-     * @param context {@code SSLContext.getDefault()}, or one with the bank's authority
+     * Enables TLS for all connections. A server's certificate must be trusted by the context and must match the host name used to reach the server: both the configured name and the advertised one.
+     * @param context {@code SSLContext.getDefault()}, or a context that trusts your own certificate authority
      */
     public Builder tls(SSLContext context) {
       tls = Objects.requireNonNull(context, "context");
@@ -313,10 +300,8 @@ public final class EscrowClient implements AutoCloseable {
     }
 
     /**
-     * Allows {@link EscrowClient#begin}, and answers for the group's transactions from the start
-     * on.
-     *
-     * @param group the producer group: all instances of one application, and no other
+     * Enables {@link EscrowClient#begin} and answers the group's check-backs from startup.
+     * @param group the producer group, which must be shared by all instances of one application and by no other application
      */
     public Builder transactions(String group, CheckBack answers) {
       producerGroup = Properties.checked("the producer group", group);
@@ -324,7 +309,9 @@ public final class EscrowClient implements AutoCloseable {
       return this;
     }
 
-    /** The producer group under which operators see a client without {@link #transactions}. */
+    /**
+     * Sets the producer group under which operators see this client. Ignored if {@link #transactions} is used.
+     */
     public Builder name(String group) {
       if (checkBack == null) {
         producerGroup = Properties.checked("the producer group", group);
@@ -332,13 +319,17 @@ public final class EscrowClient implements AutoCloseable {
       return this;
     }
 
-    /** How long a request is tried: 15 s unless this is said, which outlasts an election. */
+    /**
+     * Sets how long a request is retried. The default is 15 s, which is longer than a leader election.
+     */
     public Builder timeout(Duration time) {
-      timeout = positive("the time-out", time);
+      timeout = positive("the timeout", time);
       return this;
     }
 
-    /** Who hears what the client does. */
+    /**
+     * Sets the listener for client events.
+     */
     public Builder events(ClientEvents listener) {
       events = Objects.requireNonNull(listener, "listener");
       return this;
@@ -350,7 +341,9 @@ public final class EscrowClient implements AutoCloseable {
       return this;
     }
 
-    /** Begins to connect, and returns at once: no server has to be there yet. */
+    /**
+     * Starts connecting and returns immediately. No server needs to be available yet.
+     */
     public EscrowClient start() {
       return new EscrowClient(this);
     }

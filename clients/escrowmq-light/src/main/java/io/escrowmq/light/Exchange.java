@@ -13,9 +13,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries a request until an answer decides, or its time is up. Once a try may have been carried out,
- * all later ones go to the same broker and say so: only that broker can recognise them. One thread
- * at a time works on it, and none waits.
+ * Retries a request until a definitive response arrives or the deadline passes. Once an attempt may have taken effect, all later attempts go to the same broker and are marked as repeated, because only that broker can detect the duplicate. Accessed by one thread at a time; no thread waits for the response.
  */
 final class Exchange implements Call.Receiver {
 
@@ -31,37 +29,53 @@ final class Exchange implements Call.Receiver {
   private int refusals;
   private int timeouts;
   private int refusal = Codes.NONE;
-  private String last = "its time was up before it was sent";
+  private String last = "the timeout expired before the request was sent";
   private @Nullable IOException cause;
 
-  /** What is asked of whom. Nothing here may block. */
+  /**
+   * Supplies the request and its destination. Methods must not block.
+   */
   interface Task {
-    /** Where the next try goes, as long as there is a choice. */
+    /**
+     * Chooses the server for the next attempt. Not called once an attempt may have taken effect.
+     */
     Link link();
 
-    /** The next try; {@code repeated} if an earlier one may have been carried out. */
+    /**
+     * Builds the request for the next attempt. {@code repeated} is true if an earlier attempt may have taken effect.
+     */
     Request request(boolean repeated);
 
-    /** For errors: "sending to topic orders". */
+    /**
+     * Describes the operation for error messages, for example "sending to topic orders".
+     */
     String what();
 
-    /** True if it changes nothing, so that anybody may be asked again. */
+    /**
+     * Whether the request is read-only or otherwise safe to repeat, so that a retry may go to any server.
+     */
     default boolean isHarmless() {
       return false;
     }
 
-    /** True if an answer with this code is no failure. */
+    /**
+     * Whether a response with this code counts as success.
+     */
     default boolean expects(int code) {
       return code == Codes.SUCCESS;
     }
 
-    /** False once no further try is worth it. */
+    /**
+     * Whether the result is still needed. If not, no further attempt is made.
+     */
     default boolean isWanted() {
       return true;
     }
   }
 
-  /** The same request each time, for one broker. */
+  /**
+   * An operation that sends the same request to the same broker on every attempt.
+   */
   record Ask(
       Link link,
       Request request,
@@ -71,12 +85,16 @@ final class Exchange implements Call.Receiver {
       boolean isHarmless)
       implements Task {
 
-    /** One that changes something. */
+    /**
+     * Creates an operation that modifies state.
+     */
     Ask(Link link, Request request, String what, Set<Integer> others, BooleanSupplier wanted) {
       this(link, request, what, others, wanted, false);
     }
 
-    /** One that changes something, and has to succeed. */
+    /**
+     * Creates an operation that modifies state and accepts only the success code.
+     */
     Ask(Link link, Request request, String what) {
       this(link, request, what, Set.of(), () -> true);
     }
@@ -104,15 +122,16 @@ final class Exchange implements Call.Receiver {
     this.link = task.link();
   }
 
-  /** The answer, or a {@link ClientException}, within the client's time-out. Does not block. */
+  /**
+   * Starts the request. The future completes with the response or a {@link ClientException} within the client's timeout. Does not block.
+   */
   static CompletableFuture<Frame> begin(Transport transport, Task task) {
     return begin(transport, task, transport.deadline(), false);
   }
 
   /**
-   * The same until a deadline.
-   *
-   * @param mayBlock whether this thread is the application's, and may write the first try itself
+   * Starts the request with an explicit deadline.
+   * @param mayBlock whether the caller is an application thread, which may write the first attempt itself
    */
   static CompletableFuture<Frame> begin(
       Transport transport, Task task, long deadlineNanos, boolean mayBlock) {
@@ -146,7 +165,9 @@ final class Exchange implements Call.Receiver {
     }
   }
 
-  /** Each try waits twice as long as one that was late: a slow server has to get through. */
+  /**
+   * Doubles the timeout after each timed-out attempt, so that a slow server can still respond.
+   */
   private void call(Connection connection, long leftNanos, boolean mayBlock) {
     Request request = task.request(inDoubt);
     long limitNanos =
@@ -170,12 +191,12 @@ final class Exchange implements Call.Receiver {
     refusal = code;
     inDoubt |= Codes.leavesOpen(frame) && !task.isHarmless();
     if (Codes.isRetriable(code)) {
-      if (code != Codes.FLOW_CONTROL) { // that is about a group, not about the broker
+      if (code != Codes.FLOW_CONTROL) { // flow control applies to a group, not to the broker
         link.avoid();
       }
       transport.later(FIRST_PAUSE_MS << Math.min(refusals++, MOST_DOUBLINGS), this::again);
     } else if (Codes.isConflict(code)) {
-      inDoubt = false; // the server has said how it stands
+      inDoubt = false; // the server has reported the definitive state
       fail(ClientException.Kind.CONFLICT);
     } else {
       fail(ClientException.Kind.REFUSED);

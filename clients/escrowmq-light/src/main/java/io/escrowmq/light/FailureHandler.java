@@ -1,14 +1,13 @@
 package io.escrowmq.light;
 
 /**
- * Decides what becomes of a message on which a listener failed. Called by the listener's thread.
+ * Decides how to handle a message on which a listener failed. Called on the listener's thread.
  */
 @FunctionalInterface
 public interface FailureHandler {
 
   /**
-   * What happens next. The client does not log the failure then. If this fails itself, the message
-   * is treated as without a handler.
+   * Returns the action to take; the client then does not log the failure. If this method throws, the message is treated as if there were no handler.
    */
   Verdict failed(Received message, Throwable failure);
 }

@@ -13,7 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Where the application's threads meet the client's. */
+/**
+ * Static methods for awaiting and chaining the futures that client threads complete.
+ */
 final class Futures {
 
   static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
@@ -21,10 +23,9 @@ final class Futures {
   private Futures() {}
 
   /**
-   * Waits for what ends by itself within its time-out.
-   *
-   * @param what is waited for, for the error of a thread that is interrupted
-   * @throws ClientException with the stack of this thread
+   * Waits for a future that has its own timeout.
+   * @param what describes the operation, for the exception thrown on interruption
+   * @throws ClientException with the stack trace of the calling thread
    */
   static <T> T await(CompletableFuture<T> future, Supplier<String> what) {
     try {
@@ -37,7 +38,7 @@ final class Futures {
       Thread.currentThread().interrupt();
       throw new ClientException(
           ClientException.Kind.OUTCOME_UNKNOWN,
-          what.get() + " goes on, but the thread that waited for it was interrupted",
+          what.get() + " continues, but the waiting thread was interrupted",
           e);
     }
   }
@@ -57,7 +58,9 @@ final class Futures {
     }
   }
 
-  /** Succeeds when all have ended, in whichever way. */
+  /**
+   * Returns a future that succeeds when all the given futures have completed, normally or exceptionally.
+   */
   static CompletableFuture<Boolean> allEnded(Collection<? extends CompletableFuture<?>> all) {
     return CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
         .handle((none, failure) -> true);
@@ -72,13 +75,17 @@ final class Futures {
     }
   }
 
-  /** Hears how a future ends: exactly one of the two is null. */
+  /**
+   * Receives the result of a future. Exactly one of the two arguments is null.
+   */
   @FunctionalInterface
   interface Ending<T> {
     void ended(@Nullable T value, @Nullable ClientException failure);
   }
 
-  /** Calls back when it ends. A future would keep a failure of the callback to itself. */
+  /**
+   * Invokes the callback on completion and logs any exception that the callback throws, which a future would swallow.
+   */
   static <T> void then(CompletableFuture<T> future, Ending<T> ending) {
     Future<?> unused =
         future.whenComplete((value, failure) -> {
@@ -101,7 +108,7 @@ final class Futures {
         ? known
         : new ClientException(
             ClientException.Kind.OUTCOME_UNKNOWN,
-            "the client does not understand a server's answer: " + bare,
+            "the client cannot interpret a server's response: " + bare,
             bare);
   }
 }

@@ -5,8 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A message that a subscription has fetched. It ends once: by {@link #acknowledge}, {@link #drop},
- * {@link #giveBack}, or a {@link #retryLater} that succeeds. One thread at a time, beside renewals.
+ * A message that a subscription has fetched. The message is settled exactly once: by {@link #acknowledge}, {@link #drop}, {@link #giveBack} or a successful {@link #retryLater}. Accessed by one thread at a time, except for lease renewals.
  */
 interface Held {
 
@@ -14,32 +13,43 @@ interface Held {
 
   Link broker();
 
-  /** False if somebody else may have the message by now. */
+  /**
+   * Returns false if the message may have been delivered to another consumer in the meantime.
+   */
   boolean isValid();
 
-  /** The listener is about to get it; false if it must not. */
+  /**
+   * Called before the message is passed to the listener. Returns false if the message must not be processed.
+   */
   default boolean begin() {
     return isValid();
   }
 
-  /** Keeps it for so much longer, if it is only lent. Does not block. */
+  /**
+   * Extends the message's lease. Does nothing for pulled messages. Does not block.
+   */
   default void renew(Duration time) {}
 
-  /** It is done. */
+  /**
+   * Acknowledges the message as processed.
+   */
   void acknowledge();
 
-  /** The broker hands it out again by itself. */
+  /**
+   * Abandons the message without a request; the broker redelivers it later.
+   */
   void drop();
 
-  /** It is to come again at once. */
+  /**
+   * Returns the message for immediate redelivery.
+   */
   default void giveBack() {
     drop();
   }
 
   /**
-   * It is to come again after a pause, or the usual one. May wait for the broker.
-   *
-   * @return false if the broker does not take it back: then it is still held
+   * Schedules redelivery after the given backoff, or after the default backoff. May block on the broker.
+   * @return false if the broker did not take the message back; the message is then still in flight
    */
   boolean retryLater(int attempt, Optional<Duration> pause);
 }

@@ -11,14 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages that one thread works on, one call of the listener after the other: a single one, a
- * batch, or all that a queue gave in order. One thread at a time.
+ * Passes messages to the listener in consecutive calls on one thread. A job covers a single message, a batch or, for ordered consumption, all messages fetched from one queue. Accessed by one thread at a time.
  */
 final class Job {
 
   private static final Logger log = LoggerFactory.getLogger(Job.class);
 
-  /** For a message that its broker does not take back. */
+  /**
+   * The backoff before a local retry of a message that the broker did not take back.
+   */
   private static final Duration PAUSE_HERE = Duration.ofSeconds(5);
 
   private final Workers workers;
@@ -27,7 +28,9 @@ final class Job {
   private int next;
   private int batch;
 
-  /** Of the next message, here. */
+  /**
+   * The number of local failures of the next message.
+   */
   private int failures;
 
   private long resumeNanos;
@@ -43,13 +46,17 @@ final class Job {
     return leases.size() - next;
   }
 
-  /** True when its pause has ended. A pause is no hanging, however long it is. */
+  /**
+   * Whether the backoff has elapsed or the next message is no longer valid. A backoff of any length does not count as a stall.
+   */
   boolean isDue(long nowNanos) {
     delivery.progressed(nowNanos);
     return nowNanos - resumeNanos >= 0 || !leases.get(next).isValid();
   }
 
-  /** Works until nothing remains, or a message in order has to wait for its next attempt. */
+  /**
+   * Processes messages until none remain or a message has to wait for a local retry.
+   */
   void run() {
     boolean goesOn = true;
     while (goesOn && remaining() > 0) {
@@ -61,7 +68,7 @@ final class Job {
       } else {
         if (workers.listening().pops()) {
           log.warn(
-              "{} leaves {} messages to come again: their lease has ended", workers, remaining());
+              "{} skips {} messages, which will be redelivered: their lease has ended", workers, remaining());
         }
         end(remaining(), Held::drop);
       }
@@ -77,16 +84,16 @@ final class Job {
       boolean comesAgain = !some.stream().allMatch(Held::isValid);
       end(some.size(), Held::acknowledge);
       if (comesAgain && workers.listening().isOrdered()) {
-        end(remaining(), Held::drop); // so that they come behind it
+        end(remaining(), Held::drop); // so that they are redelivered after it, in order
       }
       return true;
     }
-    if (workers.isAbandoned()) { // it was interrupted, which says nothing about the messages
+    if (workers.isAbandoned()) { // the listener was interrupted, which is not a failure of the messages
       return true;
     }
     if (some.size() > 1) {
       log.warn(
-          "{} failed on {} messages at once, and gets them one by one",
+          "{} failed on a batch of {} messages; retrying them one by one",
           workers,
           some.size(),
           failure);
@@ -130,14 +137,16 @@ final class Job {
         return Objects.requireNonNull(
             handler.get().failed(message, failure), "the verdict is null");
       }
-    } catch (RuntimeException | Error e) { // whatever the application throws
-      log.error("The failure handler of {} failed itself", workers.listening(), e);
+    } catch (RuntimeException | Error e) { // any exception from application code
+      log.error("The failure handler of {} threw an exception", workers.listening(), e);
     }
     log.warn("{} failed on {}, attempt {}", workers, message, message.attempt(), failure);
     return workers.listening().broadcasts() ? Verdict.done() : Verdict.retry();
   }
 
-  /** The next message is tried here again. */
+  /**
+   * Schedules a local retry of the next message.
+   */
   private boolean pause(Duration time) {
     failures++;
     resumeNanos = workers.clock().nanos() + time.toNanos();

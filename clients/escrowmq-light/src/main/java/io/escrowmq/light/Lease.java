@@ -7,23 +7,28 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A message that this client has for a time. A renewal replaces its receipt, so whatever is told
- * the broker next waits for that. Thread-safe; nothing here blocks.
+ * A popped message that is leased to this client. A renewal replaces the receipt, so the next request about the message waits for a pending renewal. Thread-safe and non-blocking.
  */
 final class Lease implements Held {
 
-  /** To a broker 0 would mean the pause of the group's retry policy. */
+  /**
+   * Not 0, which a broker interprets as the backoff of the group's retry policy.
+   */
   private static final Duration AT_ONCE = Duration.ofMillis(1);
 
   private final StoredMessage message;
   private final Settlements broker;
 
-  /** The newest one that the broker has confirmed. */
+  /**
+   * The latest receipt that the broker has confirmed.
+   */
   private volatile Receipt receipt;
 
   private volatile boolean lost;
 
-  /** Guarded by this object, as is the next one. */
+  /**
+   * This field and the next are guarded by {@code this}.
+   */
   private CompletableFuture<?> renewal = Futures.DONE;
 
   private boolean ended;
@@ -58,7 +63,7 @@ final class Lease implements Held {
       }
       renewal = done;
     }
-    // Without an answer the lease lasts as long as it did, and the next renewal may succeed.
+    // Without a response, the lease keeps its previous expiry, and the next renewal may succeed.
     Futures.then(
         broker.change(receipt, time),
         (changed, failure) -> {

@@ -15,23 +15,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to a broker or a name server, over one connection at a time. A connection is used once
- * the server has answered its greeting: one that is paused accepts connections too, and whatever
- * was written to it would be in doubt. Thread-safe; nothing here blocks.
+ * A channel to a broker or a name server, over one connection at a time. A connection is used only after the server has responded to the handshake request, because a paused server also accepts connections, and the outcome of any request written to that server would be unknown. Thread-safe and non-blocking.
  */
 final class Link implements Connection.Watcher {
 
   private static final Logger log = LoggerFactory.getLogger(Link.class);
 
-  /** A little less than the time between two sweeps. */
+  /**
+   * Slightly shorter than the sweep interval.
+   */
   private static final long EAGER_NANOS = TimeUnit.MILLISECONDS.toNanos(90);
 
-  /** Longer than an election; after that the server is sought once a second. */
+  /**
+   * Longer than a leader election. After this time, the client reconnects only once per second.
+   */
   private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** With the first TLS handshake of a JVM on a busy machine. */
+  /**
+   * Long enough for a JVM's first TLS handshake on a busy machine.
+   */
   private static final long GREETING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final String name;
@@ -40,7 +44,9 @@ final class Link implements Connection.Watcher {
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private volatile Address address;
 
-  /** The newest one; changed only under this object's lock. */
+  /**
+   * The latest connection. Written only while holding the lock on {@code this}.
+   */
   private volatile @Nullable Connection connection;
 
   private volatile @Nullable Connection greeted;
@@ -49,15 +55,23 @@ final class Link implements Connection.Watcher {
   private volatile long nextSearchNanos;
   private volatile long avoidedUntilNanos;
 
-  /** What differs between brokers and name servers. Must not block. */
+  /**
+   * The behavior that differs between brokers and name servers. Methods must not block.
+   */
   interface Owner {
-    /** The first request of each connection. */
+    /**
+     * Returns the first request to send on each connection.
+     */
     Request greeting();
 
-    /** As {@link Connection.Watcher#asked}. */
+    /**
+     * Handles a request from the server; see {@link Connection.Watcher#asked}.
+     */
     int asked(Link from, Frame request);
 
-    /** Finds out whether the server is elsewhere by now. */
+    /**
+     * Looks up whether the server's address has changed.
+     */
     void lookUp(Link link);
   }
 
@@ -79,29 +93,39 @@ final class Link implements Connection.Watcher {
     return address;
   }
 
-  /** Null while there is none that can be used. */
+  /**
+   * Returns the usable connection, or null if there is none.
+   */
   @Nullable Connection ready() {
     Connection known = greeted;
     return known != null && known.isOpen() ? known : null;
   }
 
-  /** True if it is ready, and has given no reason lately to prefer another one. */
+  /**
+   * Whether the channel has a usable connection and has not recently been marked unhealthy.
+   */
   boolean isSound() {
     return ready() != null && transport.clock().nanos() - avoidedUntilNanos >= 0;
   }
 
-  /** The server refuses or is slow: others are preferred for a second, and it may have moved. */
+  /**
+   * Called when the server rejects requests or is slow. Other servers are preferred for one second, and the address is looked up again.
+   */
   void avoid() {
     avoidedUntilNanos = transport.clock().nanos() + SECOND_NANOS;
     search();
   }
 
-  /** Why the last connection ended, if none has been ready since. */
+  /**
+   * Returns the reason why the last connection closed, or null if a connection has been established since.
+   */
   @Nullable IOException failure() {
     return failure;
   }
 
-  /** Runs the task when a connection is ready, or at the next sweep. */
+  /**
+   * Runs the task when a connection becomes usable, or at the next sweep.
+   */
   void await(Runnable task) {
     waiting.add(task);
     search();
@@ -118,7 +142,9 @@ final class Link implements Connection.Watcher {
     all.forEach(Runnable::run);
   }
 
-  /** Connects if there is no connection, and asks where the server is; at a measured pace. */
+  /**
+   * Looks up the server's address and connects if there is no connection. Rate-limited.
+   */
   void search() {
     long now = transport.clock().nanos();
     if (now - nextSearchNanos >= 0) {
@@ -145,7 +171,9 @@ final class Link implements Connection.Watcher {
     fresh.start();
   }
 
-  /** Shows the server that this client lives, and what it does by now. */
+  /**
+   * Repeats the handshake request as a heartbeat, which also reports the client's current state.
+   */
   void greetAgain() {
     Connection known = connection;
     if (known != null && known.isOpen()) {
@@ -153,7 +181,9 @@ final class Link implements Connection.Watcher {
     }
   }
 
-  /** A refusal is an answer too: the requests that follow get it, and tell it their callers. */
+  /**
+   * An error response also completes the handshake: later requests get the same error and report it to their callers.
+   */
   private void greet(Connection over) {
     over.call(
         owner.greeting(),
@@ -182,7 +212,9 @@ final class Link implements Connection.Watcher {
     wake();
   }
 
-  /** A name server says where it is. */
+  /**
+   * Applies an address reported by a name server, and reconnects if the address has changed.
+   */
   void isAt(Address told) {
     Connection last;
     synchronized (this) {
@@ -193,7 +225,7 @@ final class Link implements Connection.Watcher {
       last = connection;
     }
     if (last != null) {
-      last.close(new IOException("it has moved"));
+      last.close(new IOException("the server has moved"));
       connect();
     }
   }
@@ -224,7 +256,9 @@ final class Link implements Connection.Watcher {
     }
   }
 
-  /** After the transport was closed. */
+  /**
+   * Must be called after the transport is closed.
+   */
   void close() {
     Connection last;
     synchronized (this) {
@@ -237,8 +271,7 @@ final class Link implements Connection.Watcher {
   }
 
   /**
-   * The first sound one, from a place in the list on; if none is, the one at that place. Those
-   * before it are sought meanwhile.
+   * Returns the first healthy channel, starting at index {@code from}, or the channel at that index if none is healthy. Triggers a reconnect for each skipped channel.
    */
   static Link choose(List<Link> links, int from) {
     for (int i = 0; i < links.size(); i++) {

@@ -1,16 +1,14 @@
 package io.escrowmq.light;
 
 /**
- * Works on what a {@link Subscription} receives. Called by several threads at once.
- *
- * @param <T> a message, or a list of them
+ * Processes the messages that a {@link Subscription} receives. Called by several threads concurrently.
+ * @param <T> a message or a list of messages
  */
 @FunctionalInterface
 public interface Listener<T> {
 
   /**
-   * To return acknowledges; to throw has it delivered again later. It may also come again after a
-   * crash or an outage, when the acknowledgement was lost.
+   * Returning normally acknowledges the message; throwing causes a later redelivery. A message may also be redelivered if its acknowledgement was lost in a crash or an outage.
    */
   void handle(T received) throws Exception;
 }

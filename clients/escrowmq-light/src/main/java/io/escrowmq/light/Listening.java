@@ -14,29 +14,33 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a listener wants, and how. Immutable: each method returns another one. A group that is new
- * begins with the oldest message that the topic has.
+ * The settings of a subscription: topics, filters and consumption mode. Immutable: each method returns a new instance. A new group starts at the oldest message of the topic.
  */
 public final class Listening {
 
-  /** The most that a broker hands out at once. */
+  /**
+   * The maximum number of messages that a broker returns for one pop.
+   */
   static final int MOST_AT_ONCE = 256;
 
-  /** The same by queue. */
+  /**
+   * The maximum number of messages that a broker returns for one pull.
+   */
   static final int MOST_PULLED = 1_024;
 
   private static final int MOST_THREADS = 1_024;
   private static final Duration LONGEST = Duration.ofHours(12);
 
-  /** Short, because later messages wait as well. */
+  /**
+   * These backoffs are short because later messages of the queue wait too.
+   */
   private static final List<Duration> ORDERED_PAUSES =
       IntStream.of(1, 2, 4, 8, 16, 30).mapToObj(Duration::ofSeconds).toList();
 
   /**
-   * What happens when the listener fails.
-   *
-   * @param pauses empty for the usual ones
-   * @param attempts empty for the group's limit, which in order is none
+   * The handling of listener failures.
+   * @param pauses the retry backoffs; empty for the defaults
+   * @param attempts the maximum number of attempts; empty for the group's limit, which does not apply to ordered consumption
    */
   record Failures(List<Duration> pauses, OptionalInt attempts, Optional<FailureHandler> handler) {}
 
@@ -57,9 +61,8 @@ public final class Listening {
   }
 
   /**
-   * All messages of a topic.
-   *
-   * @param group its clients share the messages; every group gets each of them
+   * Subscribes to all messages of a topic.
+   * @param group the consumer group. The clients of a group share the messages, and every group receives each message
    */
   public static Listening to(String topic, String group) {
     Selection all = Selection.all(Properties.checked("the topic", topic));
@@ -75,7 +78,9 @@ public final class Listening {
         new Failures(List.of(), OptionalInt.empty(), Optional.empty()));
   }
 
-  /** All messages of one more topic; {@link #tags} and {@link #where} then apply to that one. */
+  /**
+   * Adds all messages of another topic. Subsequent calls of {@link #tags} and {@link #where} apply to that topic.
+   */
   public Listening and(String topic) {
     if (group.selections().stream().anyMatch(it -> it.topic().equals(topic))) {
       throw new IllegalArgumentException("topic " + topic + " is named twice");
@@ -91,8 +96,7 @@ public final class Listening {
   }
 
   /**
-   * Only messages with one of these tags. The others are skipped for the whole group, so all its
-   * clients have to say the same.
+   * Receives only messages with one of these tags. Other messages are skipped for the whole group, so all clients of the group must use the same filter.
    */
   public Listening tags(String... tags) {
     for (String tag : tags) {
@@ -100,16 +104,15 @@ public final class Listening {
           || !tag.strip().equals(tag)
           || tag.equals("*")) {
         throw new IllegalArgumentException(
-            "a tag is not *, has no || in it and no blanks around it: '" + tag + "'");
+            "a tag must not be *, contain || or have surrounding whitespace: '" + tag + "'");
       }
     }
     return selecting(topic -> Selection.tags(topic, String.join("||", tags)));
   }
 
   /**
-   * Only messages whose properties satisfy a condition; otherwise as {@link #tags}.
-   *
-   * @param condition in SQL, for example {@code amount > 1000 and region in ('eu', 'uk')}
+   * Receives only messages whose properties satisfy a condition; otherwise like {@link #tags}.
+   * @param condition an SQL expression, for example {@code amount > 1000 and region in ('eu', 'uk')}
    */
   public Listening where(String condition) {
     return selecting(topic -> Selection.where(topic, condition));
@@ -121,55 +124,46 @@ public final class Listening {
     Selection some = selection.apply(last.topic());
     if (some.isAll() || !last.isAll()) {
       throw new IllegalArgumentException(
-          "a listener has one selection that is not empty: either tags or a condition, which may name TAGS");
+          "a topic takes one non-empty filter: either tags or a condition, which may refer" + " to TAGS");
     }
     all.add(some);
     return with(group.manner(), all);
   }
 
   /**
-   * The group's clients share out the queues, and each reads its own, as official consumers do;
-   * they may be in the group too. That is cheaper for brokers than lending single messages, and the
-   * queues of a client that dies go to the others at once. But a slow client's queues wait for it,
-   * and clients beyond the number of queues get nothing. All clients of a group have to say the
-   * same, and a client has one such subscription for each group at a time.
+   * Assigns the queues among the group's clients, and each client reads its own queues, as official consumers do; official consumers may be in the same group. This costs brokers less than leasing single messages, and the queues of a crashed client are reassigned immediately. However, a slow client delays its queues, and clients beyond the number of queues stay idle. All clients of a group must use the same mode, and a client can have only one such subscription per group at a time.
    */
   public Listening byQueue() {
     return with(Group.Manner.PULL, group.selections());
   }
 
   /**
-   * Every client of the group gets each message that is sent while it listens. A message on which
-   * the listener fails does not come again, unless {@link #onFailure} says so.
+   * Delivers to every client of the group each message that is sent while the client is subscribed. A message on which the listener fails is not retried, unless the {@link #onFailure} handler requests a retry.
    */
   public Listening broadcast() {
     return with(Group.Manner.BROADCAST, group.selections());
   }
 
   /**
-   * The messages of each queue one after the other, and so those of each {@link Outgoing#orderedBy
-   * ordering key}. A message on which the listener fails is tried again as long as the subscription
-   * lasts, or its {@link #attempts}, and the rest of its queue waits. When a subscription ends
-   * meanwhile, that counts as one of the group's attempts for the messages that it held, unless it
-   * reads {@link #byQueue}.
+   * Processes the messages of each queue sequentially, and therefore also those of each {@link Outgoing#orderedBy ordering key}. A message on which the listener fails is retried until the subscription closes or {@link #attempts} is reached, and blocks the rest of its queue. If the subscription closes during the retries, its in-flight messages use up one of the group's attempts, except with {@link #byQueue}.
    */
   public Listening ordered() {
     return new Listening(group, true, threads, lease, failures);
   }
 
-  /** How many threads call the listener: 1 to 1,024; 8 unless this is said. */
+  /**
+   * Sets the number of threads that call the listener: 1 to 1,024. The default is 8.
+   */
   public Listening concurrency(int count) {
     if (count < 1 || count > MOST_THREADS) {
       throw new IllegalArgumentException(
-          "the concurrency is 1 to " + MOST_THREADS + ", not " + count);
+          "the concurrency must be 1 to " + MOST_THREADS + ", not " + count);
     }
     return new Listening(group, ordered, count, lease, failures);
   }
 
   /**
-   * How long the messages of a client that has died wait until another one gets them: 1 s to 12
-   * hours; a minute unless this is said. A client that lives renews its leases. There are none
-   * {@link #byQueue}.
+   * Sets the lease duration, which is how long the messages of a crashed client wait before another client receives them: 1 s to 12 hours. The default is one minute. A running client renews its leases. Leases are not used with {@link #byQueue}.
    */
   public Listening lease(Duration time) {
     return new Listening(
@@ -177,15 +171,12 @@ public final class Listening {
   }
 
   /**
-   * The pauses after the first, second, ... failure on a message; the last one holds for all later
-   * ones. Unless this is said they grow from 10 s to 2 hours, and in order from 1 s to 30 s.
-   *
-   * @param times 1 ms to 12 hours each; {@link #byQueue} and without order, 1 s is the shortest
-   *     that brokers keep
+   * Sets the backoffs after the first, second, ... failure of a message; the last value applies to all later failures. By default the backoff grows from 10 s to 2 hours, or from 1 s to 30 s for ordered consumption.
+   * @param times 1 ms to 12 hours each. For unordered consumption {@link #byQueue}, brokers apply a minimum of 1 s
    */
   public Listening retryAfter(Duration... times) {
     if (times.length == 0) {
-      throw new IllegalArgumentException("name one pause at least");
+      throw new IllegalArgumentException("specify at least one retry pause");
     }
     List<Duration> all =
         Stream.of(times).map(it -> within(Duration.ofMillis(1), "pause", it)).toList();
@@ -193,19 +184,19 @@ public final class Listening {
   }
 
   /**
-   * A message on which the listener fails at this attempt is a dead letter, also in order. Unless
-   * it reads {@link #byQueue}, the group's own limit holds besides.
-   *
+   * Sets the maximum number of attempts: a message that fails on the last attempt becomes a dead letter, also with ordered consumption. Except with {@link #byQueue}, the group's own limit applies as well.
    * @param most 1 or more
    */
   public Listening attempts(int most) {
     if (most < 1) {
-      throw new IllegalArgumentException("a message has 1 attempt or more, not " + most);
+      throw new IllegalArgumentException("the number of attempts must be 1 or more, not " + most);
     }
     return with(new Failures(failures.pauses(), OptionalInt.of(most), failures.handler()));
   }
 
-  /** Who decides what becomes of a message on which the listener fails. */
+  /**
+   * Sets the handler that decides how to treat a message on which the listener fails.
+   */
   public Listening onFailure(FailureHandler handler) {
     return with(new Failures(failures.pauses(), failures.attempts(), Optional.of(handler)));
   }
@@ -217,12 +208,14 @@ public final class Listening {
   private static Duration within(Duration least, String what, Duration time) {
     if (time.compareTo(least) < 0 || time.compareTo(LONGEST) > 0) {
       throw new IllegalArgumentException(
-          "a " + what + " lasts " + least.toMillis() + " ms to 12 hours, not " + time);
+          "a " + what + " must last from " + least.toMillis() + " ms to 12 hours, not " + time);
     }
     return time;
   }
 
-  /** With the retry topic, where the group has to read one. */
+  /**
+   * Returns the group, including its retry topic if the group has to read that topic.
+   */
   Group group() {
     return whole;
   }
@@ -251,7 +244,9 @@ public final class Listening {
     return lease;
   }
 
-  /** The application's pause after this attempt, of which the first one is 1; if it named any. */
+  /**
+   * Returns the configured backoff after this attempt, counted from 1, or empty if the application configured none.
+   */
   Optional<Duration> pauseAfter(int attempt) {
     return failures.pauses().isEmpty()
         ? Optional.empty()

@@ -20,15 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client in a group whose members share out the queues. Each member works its share out by
- * itself, from the sorted queues and the sorted ids of all members, just as official consumers do:
- * so both kinds can be in one group. Thread-safe; nothing here blocks.
+ * Maintains this client's membership in a consumer group and computes its queue assignment. Like official consumers, each member computes its own assignment from the sorted queues and the sorted member ids, so both kinds of client can be in one group. Thread-safe and non-blocking.
  */
 final class Member {
 
   private static final Logger log = LoggerFactory.getLogger(Member.class);
 
-  /** In case that the news of a change is lost. */
+  /**
+   * A periodic rebalance covers lost change notifications.
+   */
   private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,10 +38,14 @@ final class Member {
   private final Watcher watcher;
   private final Map<String, TopicWatch> topics = new LinkedHashMap<>();
 
-  /** What the last route of each topic had. */
+  /**
+   * The readable queues in the latest route of each topic.
+   */
   private final Map<String, List<QueueName>> queues = new ConcurrentHashMap<>();
 
-  /** A broker forgets a member with its connection. */
+  /**
+   * The connection on which this member registered with each broker. A broker drops the member when that connection closes.
+   */
   private final Map<Link, Connection> greeted = new ConcurrentHashMap<>();
 
   private final CompletableFuture<Boolean> gone = new CompletableFuture<>();
@@ -50,7 +54,9 @@ final class Member {
   private volatile @Nullable ClientException trouble;
   private volatile Stage stage = Stage.IN;
 
-  /** The round that runs; before the first one, the departure of this client's former member. */
+  /**
+   * The rebalance in progress or, before the first rebalance, the departure of this client's previous member.
+   */
   private volatile CompletableFuture<?> earlier;
 
   private enum Stage {
@@ -59,20 +65,25 @@ final class Member {
     LEFT
   }
 
-  /** Hears what concerns the member. Must not block. */
+  /**
+   * Receives assignments and offset resets. Must not block.
+   */
   interface Watcher {
 
-    /** After each round, for each topic of which a name server has said something. */
+    /**
+     * Called after each rebalance for each topic whose route lookup has completed.
+     */
     void shared(String topic, List<QueueName> all, List<QueueName> mine);
 
-    /** An operator has moved the group. */
+    /**
+     * Called when an operator has reset the group's offset.
+     */
     default void moved(QueueName queue, long offset) {}
   }
 
   /**
-   * Joins when it is first cared for.
-   *
-   * @throws IllegalStateException if the client is a member already, and is not leaving
+   * Creates a member, which joins the group on the first call of {@link #care}.
+   * @throws IllegalStateException if the client already has a member in the group that is not leaving
    */
   Member(Session session, Group group, Watcher watcher) {
     this.session = session;
@@ -100,8 +111,7 @@ final class Member {
   }
 
   /**
-   * Brokers know both by one id, so the last words of the former one have to come first. A
-   * broadcast does not depend on being known.
+   * Brokers know both members by the same client id, so the previous member must unregister first. A broadcast does not depend on registration.
    */
   private Member follow(Member former) {
     earlier = group.manner() == Group.Manner.BROADCAST ? Futures.DONE : former.gone;
@@ -134,7 +144,9 @@ final class Member {
     return now != null && !now.equals(greeted.get(broker)) && greeted.remove(broker) != null;
   }
 
-  /** A broker says that members have come or gone, or that the group was moved. */
+  /**
+   * Handles a broker's notification that the membership has changed or that the group's offsets were reset.
+   */
   void told(Frame request) {
     if (request.code() == Codes.MEMBERS_CHANGED) {
       shareAgain();
@@ -172,7 +184,9 @@ final class Member {
     return stage != Stage.LEFT;
   }
 
-  /** A broker that is away does not keep the queues of the others from being shared out. */
+  /**
+   * An unavailable broker does not prevent the assignment of the other brokers' queues.
+   */
   private CompletableFuture<?> round(Map<String, List<QueueName>> all) {
     List<CompletableFuture<Link>> greetings = brokersOf(all).stream().map(this::greet).toList();
     return Futures.allEnded(greetings)
@@ -213,7 +227,7 @@ final class Member {
 
   private void share(Map<String, List<QueueName>> all, List<String> members) {
     int self = members.indexOf(session.clientId());
-    if (self < 0) { // the broker has started anew since the heartbeat
+    if (self < 0) { // the broker has restarted since the heartbeat
       throw new ClientException(
           ClientException.Kind.UNAVAILABLE,
           "the broker does not know this member of " + group + " yet");
@@ -228,7 +242,7 @@ final class Member {
     if (failure != null) {
       dueNanos = session.clock().nanos() + RETRY_NANOS;
       if (trouble == null && stays()) {
-        log.warn("{} is held up, and tries again: {}", group, failure.getMessage());
+        log.warn("Rebalancing {} failed and will be retried: {}", group, failure.getMessage());
       }
     }
     trouble = failure;
@@ -246,12 +260,16 @@ final class Member {
         .or(() -> Optional.ofNullable(trouble));
   }
 
-  /** Another member of this client may be made from now on; it joins when this one is gone. */
+  /**
+   * Allows this client to create another member for the group. The new member joins after this one has left.
+   */
   synchronized void willLeave() {
     stage = stays() ? Stage.LEAVING : Stage.LEFT;
   }
 
-  /** Leaves the group, behind its last heartbeat; does not wait for a broker that is away. */
+  /**
+   * Leaves the group after the last heartbeat has completed. Does not wait for an unavailable broker.
+   */
   CompletableFuture<?> leave() {
     synchronized (this) {
       if (!stays()) {

@@ -12,22 +12,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frames that wait to be written to one connection. Whoever finds nobody writing writes all of
- * them at once, so that the requests of many threads travel together and none waits for others to
- * come. Thread-safe.
+ * Queues the frames to be written to one connection. A thread that finds no write in progress writes all queued frames, so the requests of many threads are batched without a linger time. Thread-safe.
  */
 final class Outbox {
 
   private static final int BUFFER_BYTES = 64 << 10;
 
-  /** After so much a thread leaves the rest to a writer, lest it write for others for ever. */
+  /**
+   * After writing this much, a caller leaves the rest to a writer thread, so that the caller does not write for other threads indefinitely.
+   */
   private static final int SHARE_BYTES = 1 << 20;
 
   private final Transport transport;
   private final Consumer<IOException> broken;
   private final Queue<Supplier<Call.@Nullable Bytes>> waiting = new ConcurrentLinkedQueue<>();
 
-  /** Who set it owns stream and buffer. At first that is whoever connects. */
+  /**
+   * The thread that sets this flag owns the stream and the buffer. Initially the connecting thread is the owner.
+   */
   private final AtomicBoolean writing = new AtomicBoolean(true);
 
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
@@ -38,22 +40,24 @@ final class Outbox {
     this.broken = broken;
   }
 
-  /** The connection is there: writes what has waited for it. */
+  /**
+   * Called when the connection is established. Writes the frames queued so far.
+   */
   void open(OutputStream stream) {
     out = stream;
     transport.write(this::writeAll);
   }
 
-  /** A frame that is asked for when its turn has come, and may be null by then. */
+  /**
+   * Queues a frame. The supplier is called when the frame is due to be written, and may return null to skip the frame.
+   */
   void add(Supplier<Call.@Nullable Bytes> frame) {
     waiting.add(frame);
   }
 
   /**
-   * Writes on this thread, unless somebody is writing.
-   *
-   * @param crowded whether other threads use the connection too. They get a moment to add their
-   *     frames: without it nearly each is a write of its own
+   * Writes on the calling thread, unless another thread is writing.
+   * @param crowded whether other threads are using the connection. If so, the caller yields to let them add their frames; otherwise nearly every frame would be a separate write
    */
   void flush(boolean crowded) {
     if (takesTurn()) {
@@ -65,12 +69,14 @@ final class Outbox {
     }
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // only speed depends on it
+  @SuppressWarnings("ThreadPriorityCheck") // affects only performance
   private static void letOthersAdd() {
     Thread.yield();
   }
 
-  /** Has a writer thread do it; does not block. */
+  /**
+   * Flushes on a writer thread. Does not block.
+   */
   void flushLater() {
     if (takesTurn()) {
       transport.write(this::writeAll);
@@ -87,7 +93,9 @@ final class Outbox {
     } while (takesTurn());
   }
 
-  /** Ends the turn, unless the connection breaks: then nobody writes any more. */
+  /**
+   * Writes frames and then clears the writing flag. If the connection fails, the flag stays set and nothing more is written.
+   */
   private void write(long mostBytes) {
     try {
       long bytes = 0;

@@ -1,11 +1,19 @@
 package io.escrowmq.light;
 
-/** What became of the application's own transaction. */
+/**
+ * The outcome of the application's local transaction.
+ */
 public enum Outcome {
-  /** It committed. */
+  /**
+   * The local transaction committed.
+   */
   COMMIT,
-  /** It did not commit, and can no longer. */
+  /**
+   * The local transaction did not commit and can no longer commit.
+   */
   ROLLBACK,
-  /** It may still be running: ask again later. */
+  /**
+   * The local transaction may still be running; the broker checks back later.
+   */
   UNKNOWN
 }

@@ -13,18 +13,18 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to be sent. Immutable, as long as nobody changes the body: each method returns another
- * one. To send the same one twice makes two messages.
- *
- * <p>No text of a message but its body may be empty or have control characters; methods throw
- * {@link IllegalArgumentException} for such text.
+ * A message to send. Immutable, provided that the body array is not modified: each method returns a new instance. Sending the same instance twice produces two messages. <p>Apart from the body, no string of a message may be empty or contain control characters; methods throw {@link IllegalArgumentException} for such strings.
  */
 public final class Outgoing {
 
-  /** The most that a server can be set to take, with room for the header. */
+  /**
+   * The largest body that a server can be configured to accept, leaving room for the header.
+   */
   private static final int MOST_BODY_BYTES = 256 << 20;
 
-  /** Servers take as many bytes, with what they add. */
+  /**
+   * Servers accept this many bytes of properties, including the properties that they add.
+   */
   private static final int MOST_PROPERTY_CHARACTERS = Short.MAX_VALUE;
 
   private final String topic;
@@ -45,74 +45,77 @@ public final class Outgoing {
   }
 
   /**
-   * A message for a topic.
-   *
-   * @param body is not copied: leave it as it is until the send has ended. Servers take 4 MiB
-   *     unless they are set otherwise
+   * Creates a message for a topic.
+   * @param body not copied, so it must not be modified until the send has completed. Servers accept up to 4 MiB by default
    */
   public static Outgoing to(String topic, byte[] body) {
     if (body.length > MOST_BODY_BYTES) {
       throw new IllegalArgumentException(
-          "no server takes a body of " + body.length + " bytes; send a reference to it");
+          "no server accepts a body of " + body.length + " bytes; send a reference to it");
     }
     return new Outgoing(Properties.checked("the topic", topic), body, "", null);
   }
 
-  /** A message whose body is a text, in UTF-8. */
+  /**
+   * Creates a message with a UTF-8 text body.
+   */
   public static Outgoing to(String topic, String body) {
     return to(topic, body.getBytes(UTF_8));
   }
 
-  /** With the tag by which listeners choose, see {@link Listening#tags}. */
+  /**
+   * Sets the tag by which listeners filter; see {@link Listening#tags}.
+   */
   public Outgoing tag(String tag) {
     return with(Properties.TAG, Properties.checked("the tag", tag));
   }
 
-  /** With one more key by which people find it, such as an order's number. It has no blanks. */
+  /**
+   * Adds a key by which operators can look up the message, such as an order number. A key must not contain spaces.
+   */
   public Outgoing key(String key) {
     if (Properties.checked("the key", key).contains(" ")) {
-      throw new IllegalArgumentException("a key has no blanks: '" + key + "'");
+      throw new IllegalArgumentException("a key must not contain spaces: '" + key + "'");
     }
     return with(Properties.KEYS, find(Properties.KEYS).map(keys -> keys + " " + key).orElse(key));
   }
 
-  /** With a property that listeners can read and filter by. Names that servers use are refused. */
+  /**
+   * Sets a property that listeners can read and filter by. Names reserved by servers are rejected.
+   */
   public Outgoing property(String name, String value) {
     if (Properties.isReserved(Properties.checked("the name of a property", name))) {
       throw new IllegalArgumentException(
-          "a property cannot be called " + name + ", which means something to servers");
+          "a property cannot be called " + name + ", which is reserved by servers");
     }
     return with(name, Properties.checked("the property " + name, value));
   }
 
   /**
-   * In order with all messages of the topic that have this key: they go to one queue, each when the
-   * one before is stored. If one fails, so do those that wait behind it at that time; later ones go
-   * on, and one whose outcome is unknown may appear among them. {@link Listening#ordered} keeps the
-   * order on the other side.
+   * Sets the ordering key. All messages of the topic with this key go to one queue, and each is sent after the previous one is stored. If a send fails, the sends queued behind it at that time fail too. Later sends proceed, and a message whose outcome is unknown may appear among them. Use {@link Listening#ordered} to preserve the order on the consumer side.
    */
   public Outgoing orderedBy(String orderingKey) {
     return with(Properties.ORDERING_KEY, Properties.checked("the ordering key", orderingKey));
   }
 
-  /** Not delivered before that time, as the server's clock has it. */
+  /**
+   * Sets the earliest delivery time, measured by the server's clock.
+   */
   public Outgoing deliverAt(Instant time) {
     return with(Properties.DELIVER_AT, Long.toString(Math.max(1, time.toEpochMilli())));
   }
 
   /**
-   * Stored once, however often the application sends it with this key: after {@link
-   * ClientException.Kind#OUTCOME_UNKNOWN}, or after a restart of its own. Another message with the
-   * same key is refused. The client's own repetitions need no such key.
-   *
-   * @param key up to 255 characters, unique among the messages of this user. Servers remember it
-   *     for 7 days unless they are set otherwise
+   * Sets an idempotency key: the message is stored once, however often the application sends it with this key, for example after {@link ClientException.Kind#OUTCOME_UNKNOWN} or an application restart. A different message with the same key is rejected. The client's own retries do not need this key.
+   * @param key up to 255 characters, unique among the messages of this user. Servers retain the key for 7 days by default
    */
   public Outgoing idempotencyKey(String key) {
     return with(Properties.IDEMPOTENCY_KEY, Properties.checked("the idempotency key", key));
   }
 
-  /** Where it goes. */
+  /**
+   * Returns the destination topic.
+   */
   public String topic() {
     return topic;
   }
@@ -121,19 +124,25 @@ public final class Outgoing {
     return new Outgoing(topic, body, Properties.with(properties, name, value), queue);
   }
 
-  /** In the queue that is chosen among so many. */
+  /**
+   * Sets a function that maps the number of queues to the index of the target queue.
+   */
   Outgoing in(IntUnaryOperator choice) {
     return new Outgoing(topic, body, properties, choice);
   }
 
-  /** Empty if any queue will do. */
+  /**
+   * Returns the target queue, or empty if the message may go to any queue.
+   */
   Optional<Route.Place> placeIn(Route route) {
     return queue == null
         ? find(Properties.ORDERING_KEY).map(route::placeOf)
         : Optional.of(route.placeOf(queue));
   }
 
-  /** As if it had come back from a broker. */
+  /**
+   * Returns this message in the form in which a broker would deliver it.
+   */
   StoredMessage unstored(String id) {
     return StoredMessage.unstored(
         topic,
@@ -143,7 +152,9 @@ public final class Outgoing {
         ClientClock.SYSTEM.nowMs());
   }
 
-  /** The one that it was given, or a new one. */
+  /**
+   * Returns the message's preset id, or a new id.
+   */
   String id(Session.Ids ids) {
     return find(Properties.ID).orElseGet(ids::next);
   }
@@ -156,7 +167,9 @@ public final class Outgoing {
     return body.length + properties.length();
   }
 
-  /** A request with this message, under an id. */
+  /**
+   * Adds this message to a request, under the given id.
+   */
   Request into(Request request, String producerGroup, int queueId, long bornMs, String id) {
     return request
         .sending(producerGroup, topic, queueId, bornMs, 0)

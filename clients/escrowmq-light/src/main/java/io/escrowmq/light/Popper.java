@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches messages from one broker, one request after the other, without a thread. It never waits
- * in a pop, but by a notification: so a client that dies while it waits holds no messages.
+ * Pops messages from one broker, one request at a time and without a dedicated thread. Long polling uses notification requests instead of pops, so a client that crashes while waiting has no messages leased.
  */
 final class Popper {
 
@@ -29,10 +28,14 @@ final class Popper {
 
   private static final long FAILURE_PAUSE_MS = 1_000;
 
-  /** After another client was quicker. */
+  /**
+   * The backoff when a pop after a notification is empty because another client was faster.
+   */
   private static final long VAIN_PAUSE_MS = 20;
 
-  /** Apache RocketMQ refuses a larger pop, and names the number. */
+  /**
+   * Apache RocketMQ rejects a larger pop with an error that states this limit.
+   */
   private static final int APACHE_AT_ONCE = 32;
 
   private final Session session;
@@ -56,20 +59,26 @@ final class Popper {
     this.broker = new Settlements(session, listening, selection.topic(), link, workers.unsettled());
   }
 
-  /** Whether the topic's route has this broker. */
+  /**
+   * Sets whether the topic's route lists this broker.
+   */
   void listed(boolean inRoute) {
     listed = inRoute;
     resume();
   }
 
-  /** Goes on if it had no reason to. Does not block. */
+  /**
+   * Resumes fetching if the fetcher is idle and messages are needed. Does not block.
+   */
   void resume() {
     if (resting.get() && isWanted() && workers.wanted() > 0 && resting.compareAndSet(true, false)) {
       next();
     }
   }
 
-  /** Why the last request failed, if it did. */
+  /**
+   * Returns the failure of the last request, if any.
+   */
   Optional<ClientException> trouble() {
     return Optional.ofNullable(listed ? trouble : null);
   }
@@ -82,9 +91,10 @@ final class Popper {
     int wanted = workers.wanted();
     if (wanted == 0 || !isWanted()) {
       resting.set(true);
-      resume(); // room may have come in between
+      resume(); // capacity may have become available in the meantime
     } else if (session.clock().nanos() - nextHeartbeatNanos >= 0) {
-      // Makes it a member that operators see. Pops would work without.
+      // The heartbeat makes the client visible to operators as a group member. Pops do not require
+      // it.
       ask(
           listening.group().heartbeat(session.clientId()),
           Set.of(),
@@ -98,13 +108,15 @@ final class Popper {
   }
 
   private Request inOrder(Request request) {
-    // With it, a pop in order whose answer was lost gets the same messages again.
+    // With the attempt id, a retried ordered pop whose response was lost returns the same messages.
     return listening.isOrdered()
         ? request.with("order", true).with("attemptId", session.ids().next())
         : request.with("order", false);
   }
 
-  /** Counts as unsettled while it is on its way, so that closing waits for what it brings. */
+  /**
+   * An in-flight pop counts as unsettled, so that closing waits for the messages that the pop returns.
+   */
   private void pop(int count) {
     Request request =
         inOrder(
@@ -129,7 +141,9 @@ final class Popper {
         });
   }
 
-  /** True if the broker has more. */
+  /**
+   * Passes the popped messages to the workers. Returns true if the broker has more messages.
+   */
   private boolean took(Frame answer) {
     if (trouble != null) {
       trouble = null;
@@ -166,7 +180,7 @@ final class Popper {
   }
 
   private CompletableFuture<Frame> begin(Request request, Set<Integer> others) {
-    // Harmless: what a lost answer had comes again by itself.
+    // Safe to repeat: the messages in a lost response are redelivered automatically.
     Exchange.Ask ask =
         new Exchange.Ask(
             broker.link(), request, "receiving for " + listening, others, this::isWanted, true);
@@ -192,14 +206,16 @@ final class Popper {
       return;
     }
     if (trouble == null && isWanted()) {
-      log.warn("{}; it is tried again each second", failure.getMessage());
+      log.warn("{}; retrying every second", failure.getMessage());
     }
     trouble = failure;
     nextHeartbeatNanos = session.clock().nanos();
     session.transport().later(FAILURE_PAUSE_MS, this::next);
   }
 
-  /** Leaves the group; does not wait for a broker that is away. */
+  /**
+   * Leaves the group. Does not wait for an unavailable broker.
+   */
   CompletableFuture<Frame> leave() {
     return session.farewell(broker.link(), listening.group().leaving(session.clientId()));
   }

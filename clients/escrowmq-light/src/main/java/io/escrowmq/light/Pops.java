@@ -12,7 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Borrows single messages from all brokers of a subscription's topics. */
+/**
+ * A message source that pops leased messages from all brokers of a subscription's topics.
+ */
 final class Pops implements Source {
 
   private final List<TopicWatch> topics = new ArrayList<>();

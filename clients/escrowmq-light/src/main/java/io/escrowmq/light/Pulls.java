@@ -10,10 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Reads the queues that are a member's share, or all of them for a broadcast. */
+/**
+ * A message source that pulls from the queues assigned to this member, or from all queues for a broadcast.
+ */
 final class Pulls implements Source, Member.Watcher {
 
-  /** The clocks of client and broker may differ by so much. */
+  /**
+   * The tolerated clock skew between client and broker.
+   */
   private static final long MARGIN_MS = 60_000;
 
   private final Session session;
@@ -22,16 +26,24 @@ final class Pulls implements Source, Member.Watcher {
   private final String owner;
   private final Claim.Place sinceTheStart;
 
-  /** By topic. */
+  /**
+   * The assigned queues by topic.
+   */
   private final Map<String, List<QueueName>> shares = new ConcurrentHashMap<>();
 
-  /** A queue has its next reader only when the last one has ended. */
+  /**
+   * A queue gets a new reader only after the previous reader has ended.
+   */
   private final Map<QueueName, QueueReader> readers = new ConcurrentHashMap<>();
 
-  /** Those that wait for the workers to have room. */
+  /**
+   * The readers that are waiting for the workers to have capacity.
+   */
   private final Queue<QueueReader> resting = new ConcurrentLinkedQueue<>();
 
-  /** Where a broadcast goes on. No broker keeps that. */
+  /**
+   * The position at which a broadcast resumes in each queue. Brokers do not store broadcast offsets.
+   */
   private final Map<QueueName, Claim.Place> places = new ConcurrentHashMap<>();
 
   Pulls(Session session, Workers workers) {
@@ -44,7 +56,7 @@ final class Pulls implements Source, Member.Watcher {
 
   @Override
   public void shared(String topic, List<QueueName> all, List<QueueName> mine) {
-    // A queue that comes later may be new, with messages that were sent while this member ran.
+    // A queue that appears later may be new and contain messages sent since this member started.
     Claim.Place start = shares.containsKey(topic) ? sinceTheStart : Claim.Place.END;
     all.forEach(queue -> places.putIfAbsent(queue, start));
     shares.put(topic, mine);
@@ -81,7 +93,7 @@ final class Pulls implements Source, Member.Watcher {
             readers.remove(queue);
           });
       if (workers.isClosing() || !shares.getOrDefault(queue.topic(), List.of()).contains(queue)) {
-        reader.handOver(); // that changed meanwhile
+        reader.handOver(); // the assignment changed or closing began in the meantime
       }
     }
   }
@@ -136,7 +148,9 @@ final class Pulls implements Source, Member.Watcher {
     readers.values().forEach(QueueReader::close);
   }
 
-  /** First the offsets: the other members take the queues as soon as this one has left. */
+  /**
+   * Commits the offsets first, because the other members take over the queues as soon as this member has left.
+   */
   @Override
   public CompletableFuture<?> leave() {
     List<QueueReader> all = List.copyOf(readers.values());

@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulls the messages of one queue for as long as it is this member's, one request after the other
- * and without a thread. Thread-safe; nothing here blocks.
+ * Pulls the messages of one queue while the queue is assigned to this member, one request at a time and without a dedicated thread. Thread-safe and non-blocking.
  */
 final class QueueReader {
 
@@ -29,14 +28,18 @@ final class QueueReader {
 
   private static final int FEWEST_AT_ONCE = 32;
 
-  /** Behind a message that takes long, the queue goes on for so many. */
+  /**
+   * The maximum number of offsets by which the reader runs ahead of the oldest unfinished message.
+   */
   private static final int MOST_SPAN = 4_096;
 
   private static final long FAILURE_PAUSE_MS = 1_000;
   private static final long VAIN_PAUSE_MS = 10;
   private static final long LOCKED_PAUSE_MS = 200;
 
-  /** The broker lets the next owner wait 2 s for the last offset of this one. */
+  /**
+   * The broker makes the next owner wait up to 2 s for this owner's final offset.
+   */
   private static final long HANDOVER_MS = 1_500;
 
   private final Session session;
@@ -45,7 +48,9 @@ final class QueueReader {
   private final Consumer<QueueReader> rest;
   private final Progress progress = new Progress();
 
-  /** True while its own messages are too many for another pull. */
+  /**
+   * True while this reader has too many unfinished messages to pull again.
+   */
   private final AtomicBoolean full = new AtomicBoolean();
 
   private final AtomicBoolean ending = new AtomicBoolean();
@@ -53,9 +58,8 @@ final class QueueReader {
   private volatile @Nullable ClientException trouble;
 
   /**
-   * Does nothing yet.
-   *
-   * @param rest has {@link #pull} called once the workers have room
+   * Creates a reader without starting it.
+   * @param rest arranges for {@link #pull} to be called when the workers have capacity
    */
   QueueReader(Session session, Workers workers, Claim claim, Consumer<QueueReader> rest) {
     this.session = session;
@@ -68,13 +72,15 @@ final class QueueReader {
     return claim.queue();
   }
 
-  /** Begins where the group is; a broadcast at this place. */
+  /**
+   * Starts at the group's committed offset or, for a broadcast, at the given position.
+   */
   void start(Claim.Place place) {
     if (!progress.isClosed()) {
       then(
           claim.take(place),
           offset -> {
-            if (offset == Group.NO_OFFSET) { // the former owner still has the lock
+            if (offset == Group.NO_OFFSET) { // the previous owner still holds the lock
               session.later(LOCKED_PAUSE_MS, () -> start(place));
             } else if (progress.fetched(List.of(), offset)) {
               next();
@@ -93,7 +99,9 @@ final class QueueReader {
     goOn();
   }
 
-  /** In order, one thread has all that was fetched: more must not be there before it is done. */
+  /**
+   * With ordered consumption, one thread processes all fetched messages, so the next pull must wait until that thread has finished.
+   */
   private void goOn() {
     if (full.get()
         && progress.span() <= (isOrdered() ? 0 : MOST_SPAN)
@@ -122,11 +130,13 @@ final class QueueReader {
     }
   }
 
-  /** Returns the pause before the next pull. */
+  /**
+   * Passes the pulled messages to the workers and returns the delay before the next pull, in milliseconds.
+   */
   private long took(Frame answer) {
     long end = answer.number("nextBeginOffset");
     if (answer.code() == Codes.OFFSET_MOVED && end < progress.next()) {
-      log.warn("{} goes back to offset {} in {}, which has no more", workers, end, queue());
+      log.warn("{} goes back to offset {}, where {} ends", workers, end, queue());
       moveTo(Math.min(end, progress.done()));
       return 0;
     }
@@ -147,7 +157,7 @@ final class QueueReader {
         request,
         (value, failure) -> {
           if (failure != null && trouble == null && !progress.isClosed()) {
-            log.warn("{}; it is tried again each second", failure.getMessage());
+            log.warn("{}; retrying every second", failure.getMessage());
           }
           trouble = failure;
           if (value == null) {
@@ -162,25 +172,31 @@ final class QueueReader {
     return Optional.ofNullable(progress.isClosed() ? null : trouble);
   }
 
-  /** For the timer's thread. */
+  /**
+   * Renews the lock and commits the offset when due. Called on the timer thread.
+   */
   void care(long nowNanos) {
     if (hasStarted() && !ending.get()) {
       claim.renewIfDue(nowNanos);
       if (!claim.isSafe()) {
         close();
-      } else if (!progress.isClosed()) { // the broker would take it for the last word
+      } else if (!progress.isClosed()) { // once closed, the broker would take a commit for the final one
         claim.commitIfDue(progress.done(), nowNanos);
       }
     }
   }
 
-  /** No further message begins; it ends when listeners have finished those that they have. */
+  /**
+   * Starts no further messages. The reader ends when the listeners have finished their current messages.
+   */
   void close() {
     progress.close();
     endIfQuiet();
   }
 
-  /** The same for another member, who does not wait long unless the order depends on it. */
+  /**
+   * Closes the reader because the queue was reassigned. Unless consumption is ordered, the wait for listeners is bounded.
+   */
   void handOver() {
     if (progress.close() && !isOrdered()) {
       session.later(HANDOVER_MS, this::end);
@@ -188,7 +204,9 @@ final class QueueReader {
     endIfQuiet();
   }
 
-  /** Ends, and the queue's next reader begins at this offset. */
+  /**
+   * Ends the reader, so that the queue's next reader starts at this offset.
+   */
   void moveTo(long offset) {
     progress.moveTo(offset);
     if (isOrdered()) {
@@ -204,7 +222,9 @@ final class QueueReader {
     }
   }
 
-  /** Does not wait for listeners. */
+  /**
+   * Ends the reader without waiting for listeners.
+   */
   void end() {
     progress.close();
     if (ending.compareAndSet(false, true)) {
@@ -213,7 +233,9 @@ final class QueueReader {
     }
   }
 
-  /** The offset at which it has ended. */
+  /**
+   * Returns a future that completes with the final offset when the reader has ended.
+   */
   CompletableFuture<Long> ended() {
     return ended;
   }
@@ -222,7 +244,9 @@ final class QueueReader {
     return workers.listening().isOrdered();
   }
 
-  /** A message of this queue. The broker hears only of offsets, and of messages that failed. */
+  /**
+   * A message pulled from this queue. Only offsets and failed messages are reported to the broker.
+   */
   private final class Pulled implements Held {
     private final StoredMessage message;
     private boolean begun;
@@ -263,7 +287,9 @@ final class QueueReader {
       goOn();
     }
 
-    /** The offset cannot pass it, so this reader is of no further use. */
+    /**
+     * The committed offset cannot advance past a dropped message, so the reader is closed.
+     */
     @Override
     public void drop() {
       if (begun) {

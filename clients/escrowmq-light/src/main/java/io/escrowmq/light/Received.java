@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A message that a listener gets. Immutable. */
+/**
+ * A message delivered to a listener. Immutable.
+ */
 public final class Received {
 
   private final StoredMessage message;
@@ -20,7 +22,9 @@ public final class Received {
   private final int attempt;
   private final @Nullable Origin origin;
 
-  /** The client that got it, and from where. */
+  /**
+   * The client that received the message, and the broker that delivered it.
+   */
   record Origin(Session session, Link broker) {}
 
   Received(StoredMessage message, String topic, int attempt, @Nullable Origin origin) {
@@ -31,8 +35,7 @@ public final class Received {
   }
 
   /**
-   * A message as a listener would get it, for tests that call one without a server.
-   *
+   * Creates a message as a listener would receive it, for tests that call a listener without a server.
    * @param attempt see {@link #attempt}
    */
   public static Received of(Outgoing message, int attempt) {
@@ -58,27 +61,31 @@ public final class Received {
     return origin;
   }
 
-  /** The same in every delivery, and {@link Sent#id} to its sender. */
+  /**
+   * Returns the message id, which is the same in every delivery and equals the sender's {@link Sent#id}.
+   */
   public String id() {
     return message.id();
   }
 
-  /** Where it comes from. */
+  /**
+   * Returns the topic of the message.
+   */
   public String topic() {
     return topic;
   }
 
   /**
-   * A copy of the body.
-   *
-   * @throws IllegalStateException if its producer compressed it with LZ4 or Zstandard, or it has
-   *     more than 64 MiB when it is unpacked
+   * Returns a copy of the body.
+   * @throws IllegalStateException if the producer compressed the body with LZ4 or Zstandard, or if the decompressed body exceeds 64 MiB
    */
   public byte[] body() {
     return StoredMessage.unpack(message.body(), message.systemFlag());
   }
 
-  /** The {@link #body} as UTF-8. */
+  /**
+   * Returns the {@link #body} decoded as UTF-8.
+   */
   public String text() {
     return new String(body(), UTF_8);
   }
@@ -100,43 +107,52 @@ public final class Received {
     return property(Properties.ORDERING_KEY);
   }
 
-  /** One of its properties; also one that a server has added. */
+  /**
+   * Returns a property, which may also be one that a server added.
+   */
   public Optional<String> property(String name) {
     return message.property(name);
   }
 
-  /** The properties that its sender gave it. */
+  /**
+   * Returns the user properties set by the sender.
+   */
   public Map<String, String> properties() {
     Map<String, String> own = Properties.all(message.properties());
     own.keySet().removeIf(Properties::isReserved);
     return Collections.unmodifiableMap(own);
   }
 
-  /** When it was sent, by its sender's clock. */
+  /**
+   * Returns the send time, measured by the sender's clock.
+   */
   public Instant sentAt() {
     return Instant.ofEpochMilli(message.bornMs());
   }
 
-  /** Which delivery to the group this is; the first one is 1. */
+  /**
+   * Returns the number of this delivery attempt to the group, starting at 1.
+   */
   public int attempt() {
     return attempt;
   }
 
-  /** True if its sender waits for a {@link #reply}. */
+  /**
+   * Whether the sender expects a {@link #reply}.
+   */
   public boolean isRequest() {
     return property(Properties.REPLY_TO).isPresent();
   }
 
   /**
-   * Answers a {@link EscrowClient#request}. Replies are not stored.
-   *
-   * @return false if the client that asked is gone
-   * @throws IllegalStateException if this is no request
-   * @throws ClientException if the broker refuses or does not answer
+   * Replies to an {@link EscrowClient#request}. Replies are not stored.
+   * @return false if the requesting client is no longer connected
+   * @throws IllegalStateException if this message is not a request
+   * @throws ClientException if the broker rejects the reply or does not respond
    */
   public boolean reply(byte[] body) {
     if (!isRequest()) {
-      throw new IllegalStateException("nobody waits for a reply to " + this + "; ask isRequest()");
+      throw new IllegalStateException("no reply is expected to " + this + "; check isRequest() first");
     }
     return Replies.send(this, Replies.replyTo(this, body));
   }

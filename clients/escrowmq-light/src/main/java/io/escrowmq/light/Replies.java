@@ -15,16 +15,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Sends requests, and hands their replies to the threads that wait. Thread-safe. */
+/**
+ * Sends request messages and passes their replies to the waiting threads. Thread-safe.
+ */
 final class Replies {
 
-  /** For brokers that do not answer; a reply that goes by way of one of them is lost anyway. */
+  /**
+   * Bounds the wait for unresponsive brokers. A reply sent through such a broker would be lost anyway.
+   */
   private static final long MEETING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Map<String, CompletableFuture<Received>> waiting = new ConcurrentHashMap<>();
   private volatile boolean met;
 
-  /** As {@link EscrowClient#request}. */
+  /**
+   * Implements {@link EscrowClient#request}.
+   */
   Received request(Session session, Sender sender, Outgoing question, Duration patience) {
     long deadline = session.clock().nanos() + patience.toNanos();
     String correlation = session.ids().next();
@@ -52,10 +58,9 @@ final class Replies {
   }
 
   /**
-   * Sends a reply that is to be replied to in turn.
-   *
-   * @param reply makes it, of the correlation id that its own reply is to have
-   * @return false if none came in time
+   * Sends a reply and waits for a reply to that reply.
+   * @param reply builds the reply from the correlation id that the confirming reply must carry
+   * @return false if no confirming reply arrived in time
    */
   boolean exchange(Received question, Function<String, Outgoing> reply, Duration patience) {
     Session session = question.origin().session();
@@ -86,7 +91,7 @@ final class Replies {
             ? "the client was closed"
             : Thread.currentThread().isInterrupted()
                 ? "the thread was interrupted"
-                : "its time was up";
+                : "the timeout expired";
     throw stored.isDone() && !stored.isCompletedExceptionally()
         ? new ClientException(
             ClientException.Kind.NO_REPLY, question + " is stored, and had no reply before " + why)
@@ -95,7 +100,9 @@ final class Replies {
             question + " was not known to be stored when " + why + "; check that a server runs");
   }
 
-  /** Official clients reply by way of any broker, and that one has to know this client. */
+  /**
+   * Official clients may reply through any broker, so every broker has to know this client.
+   */
   private void meetBrokers(Session session, Supplier<CompletableFuture<Route>> any, long deadline) {
     if (met) {
       return;
@@ -120,7 +127,9 @@ final class Replies {
     }
   }
 
-  /** A broker brings a reply. Does not block. */
+  /**
+   * Handles a reply pushed by a broker. Does not block.
+   */
   void arrived(Received.Origin origin, Frame reply) {
     String properties = reply.field("properties");
     CompletableFuture<Received> asker =
@@ -137,7 +146,9 @@ final class Replies {
     }
   }
 
-  /** A reply that finds the thread which asked. */
+  /**
+   * Builds a reply with the properties that route it to the requesting thread.
+   */
   static Outgoing replyTo(Received question, byte[] body) {
     Outgoing reply =
         Outgoing.to(question.property(Properties.CLUSTER).orElse("") + Codes.REPLY_TOPIC, body)
@@ -149,7 +160,7 @@ final class Replies {
   }
 
   /**
-   * As {@link Received#reply}; by way of the broker that had the request, which knows who asked.
+   * Implements {@link Received#reply}. The reply goes through the broker that delivered the request, because that broker knows the requester.
    */
   static boolean send(Received question, Outgoing reply) {
     Session session = question.origin().session();
@@ -161,7 +172,7 @@ final class Replies {
             session.clock().nowMs(),
             session.ids().next());
     String what = "replying to message " + question.id();
-    // Apache RocketMQ says with code 1 that nobody waits.
+    // Apache RocketMQ responds with code 1 if the requester is gone.
     Set<Integer> gone = Set.of(Codes.NOT_ONLINE, Codes.SYSTEM_ERROR);
     Exchange.Ask ask =
         new Exchange.Ask(question.origin().broker(), request, what, gone, () -> true);

@@ -16,12 +16,11 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Where the queues of a topic are. Immutable.
- *
- * @param shares by the brokers' names
- * @param senders the brokers that take messages
- * @param cluster its name
- * @param exists false if there is no such topic, or a message is only going to create it
+ * The brokers and queues of a topic. Immutable.
+ * @param shares the queues of each broker, sorted by broker name
+ * @param senders the brokers that accept messages
+ * @param cluster the cluster name
+ * @param exists false if the topic does not exist, even if a send is about to create it
  */
 record Route(List<Share> shares, List<Link> senders, String cluster, boolean exists) {
 
@@ -30,20 +29,23 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
   private static final int WRITE = 2;
   private static final int READ = 4;
 
-  /** Apache RocketMQ leaves a broker that is down out of its routes. */
+  /**
+   * How long a missing broker stays in the route. Apache RocketMQ omits a broker that is down from its routes.
+   */
   private static final long MOST_MISSING_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /**
    * The queues of one broker.
-   *
-   * @param writeQueues 0 if it takes no messages
-   * @param readQueues 0 if it hands out none
-   * @param listed false if the newest route lacks it
-   * @param listedNanos when a route had it last
+   * @param writeQueues 0 if the topic is not writable on this broker
+   * @param readQueues 0 if the topic is not readable on this broker
+   * @param listed false if the latest route omits the broker
+   * @param listedNanos when a route last listed the broker
    */
   record Share(Link broker, int writeQueues, int readQueues, boolean listed, long listedNanos) {}
 
-  /** A queue. */
+  /**
+   * One queue of one broker.
+   */
   record Place(Link broker, int queue) {}
 
   private static Route of(List<Share> shares, String cluster) {
@@ -57,7 +59,9 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
     return new Route(sorted, senders, cluster, !shares.isEmpty());
   }
 
-  /** What a name server answered; tells the brokers where they are. */
+  /**
+   * Parses a name server's response and records the broker addresses in {@code brokers}.
+   */
   static Route parse(String topic, Json route, Brokers brokers, long nowNanos) {
     Map<String, Link> links = new HashMap<>();
     String cluster = "";
@@ -82,7 +86,9 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
     return of(shares, cluster);
   }
 
-  /** With the brokers that have just gone missing: they keep their places, so no key moves. */
+  /**
+   * Returns this route plus the brokers that have recently gone missing. Those brokers keep their positions, so that no key moves to another queue.
+   */
   Route after(Route before, long nowNanos) {
     List<Share> all = new ArrayList<>(shares);
     for (Share old : before.shares) {
@@ -96,8 +102,7 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
   }
 
   /**
-   * The route of a topic that a message is going to create, if this is that of the template. All
-   * clients choose the same broker: keys would move whenever another one got the topic too.
+   * Derives, from the template topic's route, the route of a topic that a send will create. All clients choose the same broker, because keys would move whenever another broker also created the topic.
    */
   Route forNew(String topic) {
     if (senders.isEmpty()) {
@@ -109,17 +114,23 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
     return new Route(List.of(only), List.of(only.broker()), cluster, false);
   }
 
-  /** The brokers that hand out messages. */
+  /**
+   * Returns the brokers that have readable queues.
+   */
   List<Link> readers() {
     return shares.stream().filter(it -> it.readQueues() > 0).map(Share::broker).toList();
   }
 
-  /** Those that are read, sorted; without the brokers that official consumers no longer see. */
+  /**
+   * Returns the readable queues, sorted. Omits missing brokers, which official consumers no longer see either.
+   */
   List<QueueName> readQueues(String topic) {
     return queues(topic, share -> share.listed() ? share.readQueues() : 0);
   }
 
-  /** Those that take messages, sorted. */
+  /**
+   * Returns the writable queues, sorted.
+   */
   List<QueueName> writeQueues(String topic) {
     return queues(topic, Share::writeQueues);
   }
@@ -132,12 +143,16 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
         .toList();
   }
 
-  /** The queue of an ordering key, as official producers choose with SelectMessageQueueByHash. */
+  /**
+   * Returns the queue for an ordering key, using the same hash as SelectMessageQueueByHash in official producers.
+   */
   Place placeOf(String orderingKey) {
     return placeOf(queues -> Math.abs(orderingKey.hashCode() % queues));
   }
 
-  /** The queue whose number, among so many on all brokers, is chosen. */
+  /**
+   * Returns the queue whose index {@code choice} selects, given the number of writable queues on all brokers.
+   */
   Place placeOf(IntUnaryOperator choice) {
     int queues = shares.stream().mapToInt(Share::writeQueues).sum();
     int chosen = choice.applyAsInt(queues);
@@ -151,17 +166,21 @@ record Route(List<Share> shares, List<Link> senders, String cluster, boolean exi
     throw new ClientException(
         ClientException.Kind.REFUSED,
         Codes.MESSAGE_ILLEGAL,
-        "the message wants queue %s, and its topic has %s, counted from 0"
+        "the message selects queue %s, but its topic has %s, counted from 0"
             .formatted(chosen, queues),
         null);
   }
 
-  /** The same broker for the same key, because only that one remembers it. */
+  /**
+   * Maps a key to a fixed broker, because only that broker remembers the key.
+   */
   Link brokerOf(String key) {
     return shareOf(key).broker();
   }
 
-  /** The same, unless that broker no longer takes the topic's messages. */
+  /**
+   * Like {@link #brokerOf}, but chooses another broker if that broker no longer accepts the topic's messages.
+   */
   Link senderOf(String key) {
     Link usual = brokerOf(key);
     return senders.contains(usual)

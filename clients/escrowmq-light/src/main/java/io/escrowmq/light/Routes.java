@@ -15,13 +15,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Asks name servers where topics are, and remembers it. Thread-safe; nothing here blocks. */
+/**
+ * Looks up topic routes on the name servers and caches them. Thread-safe and non-blocking.
+ */
 final class Routes implements Link.Owner {
 
-  /** An older route is still used, while a new one is asked for. */
+  /**
+   * An older route is still used while it is refreshed in the background.
+   */
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Short: there are other name servers. */
+  /**
+   * Short, because another name server can be tried.
+   */
   private static final long ANSWER_MS = 1_000;
 
   private static final int MOST_TOPICS = 10_000;
@@ -37,10 +43,9 @@ final class Routes implements Link.Owner {
   private record Known(Route route, long sinceNanos) {}
 
   /**
-   * Connects to nobody yet.
-   *
-   * @param clientId by which brokers are to know this client
-   * @param requests answers what they ask, as {@link Link.Owner#asked}
+   * Creates the cache without connecting.
+   * @param clientId the id by which brokers know this client
+   * @param requests handles requests from brokers; see {@link Link.Owner#asked}
    */
   Routes(Transport transport, List<Address> servers, String clientId, Brokers.Requests requests) {
     this.transport = transport;
@@ -51,7 +56,9 @@ final class Routes implements Link.Owner {
     this.favourite = nameServers.get(transport.clock().random().nextInt(nameServers.size()));
   }
 
-  /** Begins to connect, so that the first message need not wait for that. */
+  /**
+   * Starts connecting, so that the first message need not wait for a connection.
+   */
   void start() {
     favourite.search();
     Future<?> unused = transport.every(SWEEP_MS, this::sweep);
@@ -65,7 +72,9 @@ final class Routes implements Link.Owner {
     return brokers;
   }
 
-  /** The route; {@link Route#NONE} only if a name server has said so just now. */
+  /**
+   * Returns a topic's route. {@link Route#NONE} is never cached, so it always reflects a current response of a name server.
+   */
   CompletableFuture<Route> of(String topic) {
     Known found = known.get(topic);
     if (found == null) {
@@ -77,13 +86,15 @@ final class Routes implements Link.Owner {
     return CompletableFuture.completedFuture(found.route());
   }
 
-  /** A route with a broker that takes messages for the topic, and creates it if need be. */
+  /**
+   * Returns a route with a broker that accepts messages for the topic and creates the topic if necessary.
+   */
   CompletableFuture<Route> forSending(String topic, long deadlineNanos) {
     Known found = known.get(topic);
     if (found != null && !found.route().senders().isEmpty()) {
       return of(topic);
     }
-    // A question is shared with others, whose time ends sooner or later than this.
+    // The lookup is shared with other callers, whose deadlines differ from this one.
     CompletableFuture<Route> own = new CompletableFuture<>();
     long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - transport.clock().nanos());
     Future<?> limit =
@@ -102,7 +113,7 @@ final class Routes implements Link.Owner {
     IOException why = asked.failure();
     return new ClientException(
         ClientException.Kind.UNAVAILABLE,
-        "nobody has said in time where topic %s is; %s: %s"
+        "timed out looking up the route of topic %s; %s: %s"
             .formatted(topic, asked, why == null ? "no answer" : why),
         why);
   }
@@ -127,8 +138,8 @@ final class Routes implements Link.Owner {
     if (route.senders().isEmpty()) {
       String why =
           route.exists()
-              ? " takes no messages: give it the write permission"
-              : " does not exist, and sending creates none: create it with ./mq topic create";
+              ? " is not writable: give it the write permission"
+              : " does not exist, and automatic creation is disabled: create it with ./mq" + " topic create";
       throw new ClientException(
           ClientException.Kind.REFUSED,
           route.exists() ? Codes.NO_PERMISSION : Codes.NO_TOPIC,
@@ -138,12 +149,16 @@ final class Routes implements Link.Owner {
     return route;
   }
 
-  /** Asks again in the background. If nobody answers, what is known stays. */
+  /**
+   * Refreshes a route in the background. If no name server responds, the cached route is kept.
+   */
   void refresh(String topic) {
     Future<?> unused = ask(topic);
   }
 
-  /** What a name server says now. */
+  /**
+   * Fetches the current route from a name server, bypassing the cache.
+   */
   CompletableFuture<Route> ask(String topic) {
     CompletableFuture<Route> mine = new CompletableFuture<>();
     CompletableFuture<Route> other = asking.putIfAbsent(topic, mine);
@@ -184,15 +199,16 @@ final class Routes implements Link.Owner {
   }
 
   /**
-   * Asks any name server, as often as it takes.
-   *
-   * @param other an answer that is no failure either
+   * Sends a request to any name server, retrying until the client's timeout.
+   * @param other an additional response code that counts as success
    */
   CompletableFuture<Frame> ask(Request request, String what, int other) {
     return Exchange.begin(transport, new Question(request, what, other));
   }
 
-  /** Why no name server takes a connection, if none does. */
+  /**
+   * Returns the connection failure if no name server is reachable.
+   */
   Optional<ClientException> outage() {
     IOException why = favourite.failure();
     return why == null || nameServers.stream().anyMatch(link -> link.failure() == null)
@@ -219,7 +235,9 @@ final class Routes implements Link.Owner {
       this.other = other;
     }
 
-    /** Stays with one as long as it is sound; while none is, takes them in turns. */
+    /**
+     * Keeps the current name server while it is healthy; otherwise goes round-robin.
+     */
     @Override
     public Link link() {
       Link last = favourite;
@@ -259,7 +277,9 @@ final class Routes implements Link.Owner {
     return Codes.NOT_SUPPORTED;
   }
 
-  /** Name servers stay where the application said. */
+  /**
+   * Does nothing, because the application configures the name server addresses.
+   */
   @Override
   public void lookUp(Link link) {}
 
@@ -269,7 +289,9 @@ final class Routes implements Link.Owner {
     brokers.sweep(now);
   }
 
-  /** After the transport was closed. */
+  /**
+   * Must be called after the transport is closed.
+   */
   void close() {
     nameServers.forEach(Link::close);
     brokers.close();

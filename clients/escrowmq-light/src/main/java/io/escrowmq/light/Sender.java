@@ -19,13 +19,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Sends messages outside of transactions, with bounded memory and in order. Thread-safe. */
+/**
+ * Sends non-transactional messages with bounded memory, preserving the order within each ordering key. Thread-safe.
+ */
 final class Sender {
 
-  /** Room is counted in these; a message takes one at least. */
+  /**
+   * The unit in which in-flight capacity is counted. A message takes at least one unit.
+   */
   private static final int UNIT_BYTES = 4 << 10;
 
-  /** So 8,192 messages or 32 MiB may be unanswered. */
+  /**
+   * Allows up to 8,192 messages or 32 MiB in flight.
+   */
   private static final int UNITS = 8_192;
 
   private static final int CALLBACK_THREADS = 4;
@@ -37,7 +43,9 @@ final class Sender {
   private final Map<Sequence, CompletableFuture<Sent>> newest = new ConcurrentHashMap<>();
   private final Map<Transaction, CompletableFuture<?>> decisions = new ConcurrentHashMap<>();
 
-  /** Complete the application's futures: what it attaches to them may block. */
+  /**
+   * Completes the futures returned to the application, whose callbacks may block.
+   */
   private final ThreadPoolExecutor callbacks =
       new ThreadPoolExecutor(
           CALLBACK_THREADS,
@@ -48,7 +56,9 @@ final class Sender {
           Transport.daemons("callback"),
           (task, closed) -> task.run());
 
-  /** Messages that are in order with each other. */
+  /**
+   * Identifies the messages that are ordered relative to each other.
+   */
   private record Sequence(String topic, String orderingKey) {
     static @Nullable Sequence of(Outgoing message) {
       return message
@@ -65,18 +75,24 @@ final class Sender {
     callbacks.allowCoreThreadTimeOut(true);
   }
 
-  /** Waits for room, and writes the request on this thread, which is quickest for one message. */
+  /**
+   * Waits for capacity and writes the request on the calling thread, which has the lowest latency for a single message.
+   */
   CompletableFuture<Sent> send(Outgoing message, long deadlineNanos) {
     return whenThereIsRoom(new Send(message, deadlineNanos, Thread.currentThread()), Futures.DONE);
   }
 
-  /** The same, in no order with others that are unanswered. */
+  /**
+   * Like {@link #send}, but not ordered relative to other in-flight messages.
+   */
   CompletableFuture<Sent> sendAlone(Outgoing message) {
     return whenThereIsRoom(
         new Send(message, null, transport.deadline(), Thread.currentThread()), Futures.DONE);
   }
 
-  /** Waits for room for each. None overtakes an earlier one, however soon that fails. */
+  /**
+   * Waits for capacity for each message. No message overtakes an earlier one with its ordering key, even if the earlier one fails immediately.
+   */
   List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
     List<CompletableFuture<Sent>> all = new ArrayList<>();
     Map<Sequence, CompletableFuture<?>> previous = new HashMap<>();
@@ -104,7 +120,9 @@ final class Sender {
     }
   }
 
-  /** Begins if there is room; does not block. */
+  /**
+   * Starts a send, or fails with {@code BUSY} if there is no capacity. Does not block.
+   */
   CompletableFuture<Sent> sendAsync(Outgoing message) {
     if (callbacks.getQueue().size() >= UNITS || !room.tryAcquire(unitsOf(message))) {
       return busy(message);
@@ -112,7 +130,9 @@ final class Sender {
     return told(new Send(message, transport.deadline(), null).begin(Futures.DONE));
   }
 
-  /** The same, but it waits for room. */
+  /**
+   * Like {@link #sendAsync}, but waits for capacity.
+   */
   CompletableFuture<Sent> sendPaced(Outgoing message) {
     long deadline = transport.deadline();
     while (callbacks.getQueue().size() >= UNITS) {
@@ -124,7 +144,9 @@ final class Sender {
     return told(whenThereIsRoom(new Send(message, deadline, null), Futures.DONE));
   }
 
-  /** The same outcome, on a thread that the application may hold up. */
+  /**
+   * Returns a future with the same outcome that completes on a callback thread, which the application may block.
+   */
   <T> CompletableFuture<T> told(CompletableFuture<T> outcome) {
     CompletableFuture<T> told = new CompletableFuture<>();
     Futures.then(
@@ -133,7 +155,9 @@ final class Sender {
     return told;
   }
 
-  /** Closing waits a moment for it. */
+  /**
+   * Tracks an asynchronous commit or rollback, so that closing waits briefly for it.
+   */
   void deciding(Transaction transaction, CompletableFuture<?> decision) {
     decisions.put(transaction, decision);
     Futures.then(decision, (answer, failure) -> decisions.remove(transaction, decision));
@@ -147,7 +171,7 @@ final class Sender {
     return notSent(
         message,
         ClientException.Kind.BUSY,
-        UNITS + " messages or 32 MiB of this client have not ended. Wait for some of them");
+        UNITS + " messages or 32 MiB of this client are in flight. Wait for some sends to complete");
   }
 
   private CompletableFuture<Sent> notSent(Outgoing message, ClientException.Kind kind, String why) {
@@ -156,14 +180,16 @@ final class Sender {
         new ClientException(kind, message + " was not sent: " + why));
   }
 
-  /** Waits until nothing is unanswered and the application has been told, or the deadline. */
+  /**
+   * Waits until the deadline for in-flight sends, then briefly for pending decisions and application callbacks.
+   */
   void drain(long deadlineNanos) throws InterruptedException {
     if (room.tryAcquire(UNITS, deadlineNanos - transport.clock().nanos(), TimeUnit.NANOSECONDS)) {
       room.release(UNITS);
     }
     Futures.endsInTime(Futures.allEnded(decisions.values()), TimeUnit.SECONDS.toNanos(1));
     callbacks.shutdown();
-    // Not for long: it may be a callback that closes the client.
+    // Wait only briefly, because the client may be closed from a callback.
     callbacks.awaitTermination(1, TimeUnit.SECONDS);
   }
 
@@ -171,7 +197,9 @@ final class Sender {
     callbacks.shutdown();
   }
 
-  /** One message on its way. All its tries are the same but for the field {@code repeated}. */
+  /**
+   * The send of one message. All attempts are identical except for the {@code repeated} field.
+   */
   private final class Send implements Exchange.Task {
     private final String id;
     private final long bornMs = transport.clock().nowMs();
@@ -202,10 +230,8 @@ final class Sender {
     }
 
     /**
-     * Thousands may wait behind each other. They are dependent futures, and no callbacks, because
-     * futures pass a failure on in a loop where callbacks would overflow the stack.
-     *
-     * @param previous of the same ordering key, which may have failed already
+     * Starts the send after its predecessors. Thousands of sends may be chained, so the chain uses dependent futures: they propagate a failure iteratively, whereas callbacks would overflow the stack.
+     * @param previous the previous send with the same ordering key, which may already have failed
      */
     CompletableFuture<Sent> begin(CompletableFuture<?> previous) {
       if (sequence == null) {
@@ -224,7 +250,7 @@ final class Sender {
     }
 
     /**
-     * If no thread waits for it, its time begins now: thousands before it may all have succeeded.
+     * If no thread is waiting for this send, the timeout restarts here, because thousands of successful predecessors may have used it up.
      */
     private CompletableFuture<Sent> inTurn() {
       deadlineNanos = writer == null ? transport.deadline() : deadlineNanos;
@@ -286,7 +312,9 @@ final class Sender {
       return "sending message " + id + " to topic " + message.topic();
     }
 
-    /** A message with an idempotency key has the id of the first one with that key. */
+    /**
+     * A message with an idempotency key gets the id of the first message stored with that key.
+     */
     private Sent sentOf(Frame answer) {
       String stored = answer.field("transactionId");
       return new Sent(
@@ -297,7 +325,9 @@ final class Sender {
           answer.number("queueOffset"));
     }
 
-    /** Returns or throws what the application is told. */
+    /**
+     * Releases the capacity, then returns the result or throws the failure that the application receives.
+     */
     private Sent end(@Nullable Sent sent, @Nullable Throwable failure) {
       if (sequence != null) {
         newest.remove(sequence, outcome);
@@ -311,7 +341,7 @@ final class Sender {
       ClientException why = Futures.failureOf(failure);
       transport.tell(events -> events.sendFailed(message.topic(), why.kind()));
       if (why.kind() == ClientException.Kind.REFUSED && !candidates.isEmpty()) {
-        session.routes().refresh(message.topic()); // it may have lost queues
+        session.routes().refresh(message.topic()); // the topic may have fewer queues than the cached route
       }
       throw why;
     }

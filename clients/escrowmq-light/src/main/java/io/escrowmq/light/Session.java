@@ -13,11 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What the parts of one client share.
- *
- * @param clientId its name for brokers
- * @param producerGroup of its messages
- * @param members by their groups
+ * The state shared by the components of one client.
+ * @param clientId the id by which brokers know the client
+ * @param producerGroup the producer group of the client's messages
+ * @param members the rebalancers by consumer group
  */
 record Session(
     Transport transport,
@@ -28,7 +27,9 @@ record Session(
     Map<String, Member> members,
     Replies replies) {
 
-  /** Gives messages ids that nobody else has: 64 random bits and a counter. Thread-safe. */
+  /**
+   * Generates unique message ids from 64 random bits and a counter. Thread-safe.
+   */
   static final class Ids {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -50,18 +51,24 @@ record Session(
     return transport.clock();
   }
 
-  /** Does not block. */
+  /**
+   * Sends a request with retries. Does not block.
+   */
   CompletableFuture<Frame> ask(Link broker, Request request, String what) {
     return Exchange.begin(transport, new Exchange.Ask(broker, request, what));
   }
 
-  /** For a request that the broker keeps while it has nothing. */
+  /**
+   * Sends a long poll, with the deadline extended by the time for which the broker may suspend the request.
+   */
   CompletableFuture<Frame> askPatiently(Exchange.Ask ask) {
     return Exchange.begin(
         transport, ask, transport.deadline() + TimeUnit.MILLISECONDS.toNanos(Group.WAIT_MS), false);
   }
 
-  /** For a request that comes again by itself, and that others wait for. */
+  /**
+   * Sends a request with a short deadline. For requests that are repeated anyway and that other work waits for.
+   */
   CompletableFuture<Frame> askBriefly(Exchange.Ask ask) {
     return Exchange.begin(
         transport,
@@ -70,14 +77,18 @@ record Session(
         false);
   }
 
-  /** For a request that is not worth waiting for a broker that is away. */
+  /**
+   * Sends a best-effort request, which is abandoned if the broker is not connected.
+   */
   CompletableFuture<Frame> farewell(Link broker, Request request) {
     return askBriefly(
         new Exchange.Ask(
-            broker, request, "telling a broker", Set.of(), () -> broker.ready() != null));
+            broker, request, "notifying a broker", Set.of(), () -> broker.ready() != null));
   }
 
-  /** Runs a task that does not block after a pause, unless the client is closed. */
+  /**
+   * Runs a non-blocking task after a delay, unless the client is closed by then.
+   */
   void later(long pauseMs, Runnable task) {
     transport.later(
         pauseMs,

@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells one broker what became of the messages that it handed to a subscription. Acknowledgements
- * that come while one is on its way share the next request. Thread-safe; nothing here blocks.
+ * Sends acknowledgements and lease changes for the messages that a subscription popped from one broker. Acknowledgements that arrive while a request is in flight are batched into the next request. Thread-safe and non-blocking.
  */
 final class Settlements {
 
@@ -38,9 +37,8 @@ final class Settlements {
   private final AtomicBoolean telling = new AtomicBoolean();
 
   /**
-   * For one broker.
-   *
-   * @param unsettled is lowered for each message about which nothing more will be said
+   * Creates a batcher for one broker.
+   * @param unsettled decremented when a message is acknowledged, returned or dropped
    */
   Settlements(
       Session session, Listening listening, String topic, Link link, AtomicInteger unsettled) {
@@ -88,16 +86,18 @@ final class Settlements {
 
   private void told(int count, @Nullable Frame answer, @Nullable ClientException failure) {
     if (failure != null) {
-      log.warn("Messages may come again to {}: {}", listening, failure.getMessage());
+      log.warn("Messages may be redelivered to {}: {}", listening, failure.getMessage());
     } else if (answer != null && !answer.remark().isEmpty()) {
-      log.warn("Messages come again to {}: {}", listening, answer.remark());
+      log.warn("Messages will be redelivered to {}: {}", listening, answer.remark());
     }
     unsettled.addAndGet(-count);
     telling.set(false);
     tell();
   }
 
-  /** The new receipt; empty if the message is no longer this client's. */
+  /**
+   * Changes a lease. Returns the new receipt, or empty if the message is no longer leased to this client.
+   */
   CompletableFuture<Optional<Receipt>> change(Receipt receipt, Duration invisible) {
     Request request =
         receipt.change(listening.group().name(), topic, link.name(), invisible.toMillis());
@@ -115,7 +115,7 @@ final class Settlements {
         change(receipt, pause),
         (changed, failure) -> {
           if (failure != null) {
-            log.debug("A message comes again when its lease ends", failure);
+            log.debug("Could not return a message; it will be redelivered when its lease expires", failure);
           }
           dropped();
         });

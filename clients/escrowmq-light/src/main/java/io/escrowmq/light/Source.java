@@ -3,24 +3,38 @@ package io.escrowmq.light;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Where a subscription gets its messages. Thread-safe; nothing here blocks. */
+/**
+ * Fetches the messages of a subscription. Thread-safe and non-blocking.
+ */
 interface Source {
 
-  /** Does what is due. For the timer's thread, ten times a second. */
+  /**
+   * Performs periodic work. Called on the timer thread, ten times per second.
+   */
   void care(long nowNanos);
 
-  /** The workers may have room for more. */
+  /**
+   * Called when the workers may have capacity for more messages.
+   */
   void resume();
 
-  /** True once it has found out where to begin, or that there is no topic yet. */
+  /**
+   * Whether the source has determined its start position, or has found that the topic does not exist yet.
+   */
   boolean hasStarted();
 
-  /** Why it receives nothing, or not from all brokers. */
+  /**
+   * Returns the failure that prevents receiving from some or all brokers.
+   */
   Optional<ClientException> trouble();
 
-  /** The workers begin to close. */
+  /**
+   * Called when the workers begin to close.
+   */
   default void beginToClose() {}
 
-  /** Says its last words to the brokers. */
+  /**
+   * Sends the final requests to the brokers and leaves the group.
+   */
   CompletableFuture<?> leave();
 }

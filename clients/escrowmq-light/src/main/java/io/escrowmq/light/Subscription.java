@@ -12,8 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A listener at work. It goes on through outages, and waits for a topic that does not exist yet.
- * Thread-safe.
+ * A running listener. The subscription survives outages and waits for a topic that does not exist yet. Thread-safe.
  */
 public final class Subscription implements AutoCloseable {
 
@@ -26,7 +25,9 @@ public final class Subscription implements AutoCloseable {
   private static final String HANGS =
       "the listener has not returned for 30 minutes; a thread dump shows what it waits for";
 
-  /** For the last words to brokers, once listeners have had their time. */
+  /**
+   * The time allowed for the final requests to brokers, after the listeners' grace period.
+   */
   private static final long FAREWELL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Session session;
@@ -63,16 +64,14 @@ public final class Subscription implements AutoCloseable {
     source.care(session.clock().nanos());
     boolean hangs = workers.hangs();
     if (hangs && !hung) {
-      log.warn("{} is held up: {}", listening, HANGS);
+      log.warn("{} is stalled: {}", listening, HANGS);
     }
     hung = hangs;
   }
 
   /**
-   * Waits until it listens, or has {@link #trouble}. Nobody has to: it goes on trying by itself.
-   * But a broadcast gets only what is sent from then on.
-   *
-   * @return false if the time was up before, or this thread is interrupted
+   * Waits until the subscription has started or reports {@link #trouble}. Waiting is optional, because the subscription keeps retrying; however, a broadcast receives only messages sent after the start.
+   * @return false if the timeout expired first or the calling thread is interrupted
    */
   public boolean awaitStart(Duration patience) {
     long deadline = session.clock().nanos() + patience.toNanos();
@@ -86,9 +85,7 @@ public final class Subscription implements AutoCloseable {
   }
 
   /**
-   * Why it receives nothing, or not from all brokers, for a health check: a refusal, no answer
-   * within the client's time-out, or a listener that hangs. Empty while all is well, also if the
-   * topic does not exist yet.
+   * For health checks: returns the reason why the subscription is not receiving from some or all brokers, which is a rejection, no response within the client's timeout, or a stalled listener. Empty if the subscription is healthy, including when the topic does not exist yet.
    */
   public Optional<ClientException> trouble() {
     return workers.hangs()
@@ -97,9 +94,7 @@ public final class Subscription implements AutoCloseable {
   }
 
   /**
-   * Takes no further messages, and waits up to 20 s until those that it has are done and
-   * acknowledged. Then it interrupts the listener and gives the rest back. Called by a listener, it
-   * returns at once and does that in the background. By queue, it begins no further message.
+   * Stops fetching and waits up to 20 s until the fetched messages are processed and acknowledged. Then interrupts the listener and returns the remaining messages to the broker. With {@link Listening#byQueue}, no further message is started. When called from a listener, returns immediately and closes in the background.
    */
   @Override
   public void close() {
@@ -112,7 +107,9 @@ public final class Subscription implements AutoCloseable {
     source.beginToClose();
   }
 
-  /** Ends its threads without waiting. */
+  /**
+   * Stops the subscription's threads without waiting.
+   */
   void abandon() {
     workers.abandon();
     Optional.ofNullable(care).ifPresent(task -> task.cancel(false));
@@ -128,13 +125,13 @@ public final class Subscription implements AutoCloseable {
         abandon();
       }
       if (!workers.awaitSettled(session.clock().nanos() + FAREWELL_NANOS)) {
-        log.warn("{} has ended with messages unfinished; they come again", workers);
+        log.warn("{} closed with unfinished messages; they will be redelivered", workers);
       }
     } finally {
-      left = source.leave(); // also in a hurry: nobody else would get its queues
+      left = source.leave(); // even if interrupted: otherwise the queues would not be reassigned
     }
     if (!Futures.endsInTime(left, 3 * FAREWELL_NANOS)) {
-      log.debug("{} stays a member until its connection ends", listening);
+      log.debug("{} remains a group member until its connection closes", listening);
     }
   }
 }

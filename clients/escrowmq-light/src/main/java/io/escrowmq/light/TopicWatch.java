@@ -9,12 +9,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks where the queues of a topic are, again and again. Thread-safe; nothing here blocks. */
+/**
+ * Periodically looks up the route of a topic. Thread-safe and non-blocking.
+ */
 final class TopicWatch {
 
   private static final Logger log = LoggerFactory.getLogger(TopicWatch.class);
 
-  /** A topic that is missing is looked for every 200 ms for a minute, and then every 2 s. */
+  /**
+   * A missing topic is polled every 200 ms for one minute, and then every 2 s.
+   */
   private static final int EAGER_LOOKS = 300;
 
   private static final long EAGER_NANOS = TimeUnit.MILLISECONDS.toNanos(190);
@@ -32,9 +36,8 @@ final class TopicWatch {
   private int looks;
 
   /**
-   * Looks when it is first cared for.
-   *
-   * @param watcher hears of each route; must not block
+   * Creates a poller, which first polls when {@link #care} is called.
+   * @param watcher receives each route; must not block
    */
   TopicWatch(Routes routes, Group group, String topic, Consumer<Route> watcher) {
     this.routes = routes;
@@ -44,7 +47,9 @@ final class TopicWatch {
     this.nextNanos = routes.clock().nanos();
   }
 
-  /** Null until a name server has answered. */
+  /**
+   * Returns the latest route, or null until a name server has responded.
+   */
   @Nullable Route route() {
     return route;
   }
@@ -64,7 +69,7 @@ final class TopicWatch {
   private void found(@Nullable Route fresh, @Nullable ClientException failure) {
     ClientException found = fresh == null ? failure : troubleWith(fresh);
     if (found != null && trouble == null && !routes.isClosed()) {
-      log.warn("{} receives nothing, and tries again: {}", group, found.getMessage());
+      log.warn("{} cannot receive and will retry: {}", group, found.getMessage());
     }
     trouble = found;
     if (fresh != null) {
@@ -85,7 +90,9 @@ final class TopicWatch {
     return fresh != null && looks++ < EAGER_LOOKS ? EAGER_NANOS : MISSING_NANOS;
   }
 
-  /** A broker creates it when the group's first member comes. */
+  /**
+   * Whether this is the group's retry topic, which a broker creates when the group's first member joins.
+   */
   boolean isRetryTopic() {
     return topic.equals(group.retryTopic());
   }
@@ -98,7 +105,9 @@ final class TopicWatch {
         : null;
   }
 
-  /** Before the first answer it is enough that no name server takes a connection. */
+  /**
+   * Returns the last failure. Before the first response, having no reachable name server also counts as a failure.
+   */
   Optional<ClientException> trouble() {
     return Optional.ofNullable(trouble)
         .or(() -> route == null ? routes.outage() : Optional.empty());

@@ -14,12 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages that become visible together or not at all. One broker holds all of them: that of the
- * first one. Used by one thread at a time.
- *
- * <p>The order that keeps the promise: {@link #send} everything, commit the application's own
- * transaction, then {@link #commit}. If the process dies in between, the broker asks the {@link
- * CheckBack} of any client in the producer group.
+ * A set of messages that become visible atomically. All messages are held by one broker, which the first message determines. For use by one thread at a time. <p>The guarantee depends on this order: {@link #send} all messages, commit the application's local transaction, then {@link #commit}. If the process crashes in between, the broker calls the {@link CheckBack} of any client in the producer group.
  */
 public final class Transaction {
 
@@ -38,7 +33,9 @@ public final class Transaction {
     this.key = key;
   }
 
-  /** As given to {@link EscrowClient#begin}. */
+  /**
+   * Returns the key passed to {@link EscrowClient#begin}.
+   */
   public String key() {
     return key;
   }
@@ -49,14 +46,10 @@ public final class Transaction {
   }
 
   /**
-   * Adds messages in one round trip, up to 1,024 in all. When this returns they are held durably,
-   * and invisible until the decision. Those of one queue appear in the order in which they were
-   * added.
-   *
-   * @throws ClientException if one of them is not known to be held; then the transaction can only
-   *     be rolled back
-   * @throws IllegalArgumentException if one has an idempotency key: the transaction's key does that
-   * @throws IllegalStateException if the transaction is decided, or can only be rolled back
+   * Adds messages in one round trip, up to 1,024 per transaction. When this method returns, the messages are held durably and are invisible until the decision. Messages of one queue appear in the order in which they were added.
+   * @throws ClientException if any message is not known to be held; the transaction can then only be rolled back
+   * @throws IllegalArgumentException if a message has an idempotency key; the transaction's key serves that purpose
+   * @throws IllegalStateException if the transaction is decided or can only be rolled back
    */
   public void sendAll(List<Outgoing> messages) {
     requireWhole();
@@ -90,10 +83,12 @@ public final class Transaction {
       Outgoing message = messages.get(i);
       request =
           message.into(request, of.group(), place.queue(), nowMs, message.id(of.session().ids()));
-      // One message is quickest on this thread; several travel together if a writer has them all.
+      // A single message is fastest on this thread; several messages are batched by a writer
+      // thread.
       answers.add(of.ask(place.broker(), request, what, deadline, messages.size() == 1));
     }
-    // All of them first: if one is refused, a rollback still has to find the others.
+    // Wait for all responses first: if one message is rejected, a rollback still has to find the
+    // others.
     Futures.await(Futures.allEnded(answers), () -> what);
     answers.stream()
         .filter(it -> !it.isCompletedExceptionally())
@@ -102,7 +97,9 @@ public final class Transaction {
     answers.forEach(answer -> Futures.await(answer, () -> what));
   }
 
-  /** The same key comes to the same broker after a crash, and finds its transaction. */
+  /**
+   * Chooses a message's queue. The same transaction key maps to the same broker, so the transaction is found again after a crash.
+   */
   private Route.Place placeOf(Outgoing message, String what, long deadline) {
     Route route =
         Futures.await(of.session().routes().forSending(message.topic(), deadline), () -> what);
@@ -128,11 +125,9 @@ public final class Transaction {
   }
 
   /**
-   * Makes all messages visible at once. May be repeated.
-   *
-   * @throws ClientException {@code CONFLICT} if somebody rolled it back before. After {@code
-   *     UNAVAILABLE} and {@code OUTCOME_UNKNOWN} nothing has to be done: the broker will ask
-   * @throws IllegalStateException if it was rolled back here, or can only be
+   * Makes all messages visible atomically. May be repeated.
+   * @throws ClientException {@code CONFLICT} if the transaction was already rolled back elsewhere. {@code UNAVAILABLE} and {@code OUTCOME_UNKNOWN} need no action, because the broker will check back
+   * @throws IllegalStateException if the transaction was rolled back through this object, or can only be rolled back
    */
   public void commit() {
     requireWhole();
@@ -140,10 +135,8 @@ public final class Transaction {
   }
 
   /**
-   * As {@link #commit}, without waiting: once the application's own transaction has committed, its
-   * user need not wait for a broker that is away. A failure is logged too.
-   *
-   * @return fails with a {@link ClientException} as the cause
+   * Like {@link #commit}, but does not wait: once the local transaction has committed, the application's user need not wait for an unavailable broker. A failure is also logged.
+   * @return a future that fails with a {@link ClientException} as the cause
    */
   public Future<?> commitAsync() {
     requireWhole();
@@ -151,16 +144,17 @@ public final class Transaction {
   }
 
   /**
-   * Drops all messages. May be repeated.
-   *
-   * @throws ClientException as {@link #commit} does
-   * @throws IllegalStateException if it was committed here
+   * Discards all messages. May be repeated.
+   * @throws ClientException as for {@link #commit}
+   * @throws IllegalStateException if the transaction was committed through this object
    */
   public void rollback() {
     Futures.await(decide(Outcome.ROLLBACK, true), () -> what(Outcome.ROLLBACK));
   }
 
-  /** As {@link #rollback}, in the way of {@link #commitAsync}. */
+  /**
+   * Like {@link #rollback}, but does not wait; see {@link #commitAsync}.
+   */
   public Future<?> rollbackAsync() {
     return inBackground(decide(Outcome.ROLLBACK, false));
   }
@@ -171,9 +165,9 @@ public final class Transaction {
         decision,
         (answer, why) -> {
           if (why != null && why.kind() == ClientException.Kind.CONFLICT) {
-            log.error("Somebody had decided transaction {} otherwise: {}", key, why.getMessage());
+            log.error("Transaction {} already has the opposite decision: {}", key, why.getMessage());
           } else if (why != null) {
-            log.warn("{}; the broker will ask", why.getMessage());
+            log.warn("{}; the broker will check back", why.getMessage());
           }
         });
     return decision.copy();
@@ -198,7 +192,7 @@ public final class Transaction {
     if (id != null) {
       return of.ask(holder, decision(id, outcome), what(outcome), deadline, mayBlock);
     }
-    // No message was answered, and one may still arrive.
+    // No message was acknowledged, but one may still reach the broker.
     Request opening =
         new Request(Codes.OPEN_TRANSACTION)
             .with("producerGroup", of.group())
@@ -226,7 +220,9 @@ public final class Transaction {
     return (outcome == Outcome.COMMIT ? "committing" : "rolling back") + " transaction " + key;
   }
 
-  /** The key may be that of somebody else's transaction. If it is not, the broker will ask. */
+  /**
+   * Whether the key may belong to another caller's transaction. If the transaction is this caller's after all, the broker will check back.
+   */
   private boolean mayBeForeign() {
     return id == null && failure != null && failure.kind() != ClientException.Kind.OUTCOME_UNKNOWN;
   }

@@ -20,14 +20,15 @@ public final class Transactions {
   }
 
   /**
-   * The same, with another time-out than the client's for adding messages and for deciding: an
-   * application holds the locks of its database meanwhile.
+   * Returns a copy with its own timeout for adding messages and for deciding. Useful because the application holds database locks during those calls.
    */
   public Transactions timeout(Duration time) {
-    return new Transactions(client, group, EscrowClient.positive("the time-out", time));
+    return new Transactions(client, group, EscrowClient.positive("the timeout", time));
   }
 
-  /** As {@link EscrowClient#begin}. */
+  /**
+   * See {@link EscrowClient#begin}.
+   */
   public Transaction begin(String key) {
     client.requireUsable();
     return new Transaction(this, Properties.checked("the key of a transaction", key));

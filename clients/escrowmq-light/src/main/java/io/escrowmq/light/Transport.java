@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What all connections and requests of one client share: settings and threads. Thread-safe. */
+/**
+ * The settings and threads shared by all connections and requests of one client. Thread-safe.
+ */
 final class Transport {
 
   private static final Logger log = LoggerFactory.getLogger(Transport.class);
@@ -36,7 +38,9 @@ final class Transport {
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(1, daemons("timer"));
 
-  /** At most one thread for each connection; a quiet minute ends it. */
+  /**
+   * At most one thread per connection; a thread exits after one idle minute.
+   */
   private final ExecutorService writers = Executors.newCachedThreadPool(daemons("writer"));
 
   Transport(
@@ -61,7 +65,9 @@ final class Transport {
     };
   }
 
-  /** The same socket, or TLS over it with a server whose certificate has the address's name. */
+  /**
+   * Returns the plain socket if TLS is disabled; otherwise a TLS socket whose server certificate matches the address's host name.
+   */
   Socket secured(Socket plain, Address address) throws IOException {
     if (tls == null) {
       return plain;
@@ -81,7 +87,9 @@ final class Transport {
     return user == null ? request.fields() : user.fieldsOf(request);
   }
 
-  /** Signs in this way from now on. */
+  /**
+   * Sets the signer for subsequent requests.
+   */
   void signWith(@Nullable Signer user) {
     signer = user;
   }
@@ -102,17 +110,21 @@ final class Transport {
   void tell(Consumer<ClientEvents> event) {
     try {
       event.accept(events);
-    } catch (RuntimeException | Error e) { // a missing class of a library for metrics, too
-      log.warn("The application's ClientEvents failed; the client goes on", e);
+    } catch (RuntimeException | Error e) { // includes a missing class of a metrics library
+      log.warn("The application's ClientEvents threw an exception; the client continues", e);
     }
   }
 
-  /** Runs a task that does not block after a pause; at once if the client is closed. */
+  /**
+   * Runs a non-blocking task after a delay, or immediately if the client is closed.
+   */
   void later(long pauseMs, Runnable task) {
     Future<?> unused = schedule(pauseMs, task);
   }
 
-  /** The same, unless it is cancelled. */
+  /**
+   * Like {@link #later}, but returns a future by which the task can be cancelled.
+   */
   Future<?> schedule(long pauseMs, Runnable task) {
     try {
       return timer.schedule(guarded(task), pauseMs, TimeUnit.MILLISECONDS);
@@ -122,7 +134,9 @@ final class Transport {
     }
   }
 
-  /** Runs a task that does not block again and again, until it is cancelled. */
+  /**
+   * Runs a non-blocking task periodically until it is cancelled.
+   */
   Future<?> every(long pauseMs, Runnable task) {
     return timer.scheduleWithFixedDelay(guarded(task), 0, pauseMs, TimeUnit.MILLISECONDS);
   }
@@ -131,18 +145,20 @@ final class Transport {
     return () -> {
       try {
         task.run();
-      } catch (RuntimeException | Error e) { // the timer would end a repeated task without a word
+      } catch (RuntimeException | Error e) { // the timer would silently cancel a periodic task
         log.error("A task of the client failed; please report it", e);
       }
     };
   }
 
-  /** Runs a task that may wait for a socket; none if the client is closed. */
+  /**
+   * Runs a task that may block on a socket. Drops the task if the client is closed.
+   */
   void write(Runnable task) {
     try {
       writers.execute(task);
     } catch (RejectedExecutionException closed) {
-      log.debug("Nothing is written any more", closed);
+      log.debug("Dropped a write because the client is closed", closed);
     }
   }
 
@@ -150,7 +166,9 @@ final class Transport {
     return timer.isShutdown();
   }
 
-  /** What waits for a pause to end still runs, and finds the client closed. */
+  /**
+   * Shuts down the threads. Delayed tasks that are already scheduled still run, and find the client closed.
+   */
   void close() {
     timer.shutdown();
     writers.shutdown();

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of a message on which a listener failed. Immutable. */
+/**
+ * The action to take for a message on which a listener failed. Immutable.
+ */
 public final class Verdict {
 
   enum Kind {
@@ -21,25 +23,33 @@ public final class Verdict {
     this.pause = pause;
   }
 
-  /** It comes again, after the pause that {@link Listening#retryAfter} has for this attempt. */
+  /**
+   * Retries the message after the backoff that {@link Listening#retryAfter} defines for this attempt.
+   */
   public static Verdict retry() {
     return new Verdict(Kind.RETRY, null);
   }
 
-  /** It comes again after this pause, of 1 ms or more. */
+  /**
+   * Retries the message after this backoff, which must be at least 1 ms.
+   */
   public static Verdict retryAfter(Duration pause) {
     if (pause.toMillis() < 1) {
-      throw new IllegalArgumentException("a pause lasts 1 ms or more, not " + pause);
+      throw new IllegalArgumentException("a pause must be 1 ms or more, not " + pause);
     }
     return new Verdict(Kind.RETRY, pause);
   }
 
-  /** It goes to the group's dead letters at once. Broadcasts have none, and are dropped. */
+  /**
+   * Moves the message to the group's dead letters immediately. A broadcast has no dead letters, so its message is dropped.
+   */
   public static Verdict deadLetter() {
     return new Verdict(Kind.DEAD_LETTER, null);
   }
 
-  /** It counts as worked on. */
+  /**
+   * Treats the message as processed.
+   */
   public static Verdict done() {
     return new Verdict(Kind.DONE, null);
   }

@@ -20,9 +20,7 @@ import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 
 /**
- * A client in the words of the protocol. Only for EscrowMQ's own libraries of the same version,
- * which have to keep what they once did with the official client. Applications must not use it: it
- * may change with any release. Thread-safe; methods throw {@link ClientException}.
+ * Protocol-level access to a client. Intended only for EscrowMQ's own libraries of the same version, which must stay compatible with their behavior on the official client. Applications must not use this class, which may change in any release. Thread-safe; methods throw {@link ClientException}.
  */
 public final class Wire {
 
@@ -33,19 +31,25 @@ public final class Wire {
   private final EscrowClient client;
   private final Session session;
 
-  /** Hears which queues of a topic are a member's, after each round. Must not block. */
+  /**
+   * Receives the queues of a topic that are assigned to a member, after each rebalance. Must not block.
+   */
   @FunctionalInterface
   public interface Shares {
     void shared(String topic, List<QueueName> all, List<QueueName> mine);
   }
 
-  /** Over the connections of a client. */
+  /**
+   * Creates an instance that uses the connections of a client.
+   */
   public Wire(EscrowClient client) {
     this.client = client;
     this.session = client.session();
   }
 
-  /** With a property of any name, such as the message's id, and any text but the separators. */
+  /**
+   * Sets a property of any name, including reserved names such as the message id. Name and value may contain any character except the separators.
+   */
   public static Outgoing with(Outgoing message, String name, String value) {
     if (name.isEmpty() || Properties.hasSeparator(name) || Properties.hasSeparator(value)) {
       throw new IllegalArgumentException(
@@ -54,52 +58,72 @@ public final class Wire {
     return message.with(name, value);
   }
 
-  /** In the queue whose number, of so many on all brokers, is chosen. The choice must not block. */
+  /**
+   * Sets a function that maps the number of queues on all brokers to the index of the target queue. The function must not block.
+   */
   public static Outgoing in(Outgoing message, IntUnaryOperator choice) {
     return message.in(choice);
   }
 
-  /** A listening to what a group says. */
+  /**
+   * Returns subscription settings for the topics, filters and mode of a group.
+   */
   public static Listening listening(Group group) {
     return Listening.of(group);
   }
 
-  /** All that the broker said of it. */
+  /**
+   * Returns the message with all the metadata that the broker delivered.
+   */
   public static StoredMessage stored(Received message) {
     return message.stored();
   }
 
-  /** The name of its broker; empty if it was made for a test. */
+  /**
+   * Returns the name of the delivering broker, or empty if the message was created for a test.
+   */
   public static Optional<String> broker(Received message) {
     return message.broker();
   }
 
-  /** By which the client that got a message is known to brokers. */
+  /**
+   * Returns the id of the client that received the message.
+   */
   public static String receiver(Received message) {
     return message.origin().session().clientId();
   }
 
-  /** The code of the last refusal; {@link Codes#NONE} if there was none. */
+  /**
+   * Returns the code of the last error response, or {@link Codes#NONE} if there was none.
+   */
   public static int code(ClientException failure) {
     return failure.code();
   }
 
-  /** Has a subscription take no further messages, and returns at once; it is still to be closed. */
+  /**
+   * Stops a subscription from fetching and returns immediately. The subscription must still be closed.
+   */
   public static void beginToClose(Subscription subscription) {
     subscription.beginToClose();
   }
 
-  /** What {@link Received#reply} would send. */
+  /**
+   * Returns the message that {@link Received#reply} would send.
+   */
   public static Outgoing replyTo(Received question, byte[] body) {
     return Replies.replyTo(question, body);
   }
 
-  /** Sends a reply by way of the broker that brought a message; false if nobody waits. */
+  /**
+   * Sends a reply through the broker that delivered a message. Returns false if the requester is gone.
+   */
   public static boolean reply(Received question, Outgoing reply) {
     return Replies.send(question, reply);
   }
 
-  /** Sends a message to the broker that brought another one, and waits. It may be stored twice. */
+  /**
+   * Sends a message to the broker that delivered another message, and waits. The message may be stored twice.
+   */
   public static void sendBeside(Received other, Outgoing message) {
     Session session = other.origin().session();
     Request request =
@@ -112,62 +136,74 @@ public final class Wire {
     await(session.ask(other.origin().broker(), request, "sending " + message));
   }
 
-  /** Waits for what ends by itself. */
+  /**
+   * Waits for a future that has its own timeout.
+   */
   public static <T> T await(CompletableFuture<T> request) {
     return Futures.await(request, () -> "a request");
   }
 
   /**
-   * Sends a reply, and waits for a reply to that.
-   *
-   * @param reply makes it, of the correlation id that its own reply is to have
-   * @return false if none came in time
+   * Sends a reply and waits for a reply to that reply.
+   * @param reply builds the reply from the correlation id that the confirming reply must carry
+   * @return false if no confirming reply arrived in time
    */
   public static boolean exchange(
       Received question, Function<String, Outgoing> reply, Duration patience) {
     return question.origin().session().replies().exchange(question, reply, patience);
   }
 
-  /** As {@link EscrowClient#request}, with the whole reply. */
+  /**
+   * Like {@link EscrowClient#request}, but returns the whole reply message.
+   */
   public Received request(Outgoing message, Duration patience) {
     client.requireUsable();
     return session
         .replies()
         .request(
-            session, client.sender(), message, EscrowClient.positive("the patience", patience));
+            session, client.sender(), message, EscrowClient.positive("the timeout", patience));
   }
 
   /**
-   * As {@link EscrowClient#send}, but it neither waits for others with its ordering key, nor fails
-   * with them.
+   * Like {@link EscrowClient#send}, but neither waits for nor fails with other messages that have the same ordering key.
    */
   public Sent sendAlone(Outgoing message) {
     client.requireUsable();
     return Futures.await(client.sender().sendAlone(message), () -> "sending " + message);
   }
 
-  /** True while no name server takes a connection. */
+  /**
+   * Whether no name server is reachable.
+   */
   public boolean isCutOff() {
     return outage().isPresent();
   }
 
-  /** Why, with the address. */
+  /**
+   * Returns the connection failure, including the address, if no name server is reachable.
+   */
   public Optional<ClientException> outage() {
     return session.routes().outage();
   }
 
-  /** As {@link EscrowClient#sendAsync}, but it waits while too many messages are unanswered. */
+  /**
+   * Like {@link EscrowClient#sendAsync}, but blocks while too many messages are in flight.
+   */
   public CompletableFuture<Sent> sendPaced(Outgoing message) {
     client.requireUsable();
     return client.sender().sendPaced(message);
   }
 
-  /** The same outcome, on a thread that the application may hold up. */
+  /**
+   * Returns a future with the same outcome that completes on a callback thread, which the application may block.
+   */
   public <T> CompletableFuture<T> told(CompletableFuture<T> outcome) {
     return client.sender().told(outcome);
   }
 
-  /** Connects to all brokers, and waits a moment for that: the first message need not. */
+  /**
+   * Connects to all brokers and waits briefly for the connections, so that the first message need not wait.
+   */
   public void prepare() {
     Routes routes = session.routes();
     CompletableFuture<?> greeted =
@@ -186,22 +222,30 @@ public final class Wire {
     }
   }
 
-  /** For a message; nobody else has it. */
+  /**
+   * Returns a new unique message id.
+   */
   public String newId() {
     return session.ids().next();
   }
 
-  /** Signs as another user from now on; as nobody if the name is empty. */
+  /**
+   * Signs subsequent requests as another user. An empty name disables signing.
+   */
   public void signAs(String user, String secret) {
     session.transport().signWith(user.isEmpty() ? null : new Signer(user, secret));
   }
 
-  /** Runs a task that does not block after a pause, unless the client is closed. */
+  /**
+   * Runs a non-blocking task after a delay, unless the client is closed by then.
+   */
   public void later(Duration pause, Runnable task) {
     session.later(pause.toMillis(), task);
   }
 
-  /** Answers the questions about a producer group's single half messages from now on. */
+  /**
+   * Starts answering the check-backs for a producer group's single half messages.
+   */
   public void answerFor(String group, Function<StoredMessage, Outcome> answers) {
     client.answerFor(
         group,
@@ -210,14 +254,15 @@ public final class Wire {
   }
 
   /**
-   * The queues from which a topic is read, sorted, as a name server says now; none if it is
-   * missing.
+   * Fetches a topic's readable queues from a name server, sorted. Returns an empty list if the topic does not exist.
    */
   public List<QueueName> readQueues(String topic) {
     return await(session.routes().ask(topic)).readQueues(topic);
   }
 
-  /** The queues that take a topic's messages, sorted; if it is missing, those that it will have. */
+  /**
+   * Returns a topic's writable queues, sorted. For a missing topic, returns the queues that the topic will have.
+   */
   public CompletableFuture<List<QueueName>> writeQueues(String topic) {
     return session
         .routes()
@@ -225,7 +270,9 @@ public final class Wire {
         .thenApply(route -> route.writeQueues(topic));
   }
 
-  /** Any queue that takes a topic's messages, on a broker that answers if there is one. */
+  /**
+   * Returns a random writable queue of a topic, preferring a healthy broker.
+   */
   public CompletableFuture<QueueName> anyQueue(String topic) {
     return session
         .routes()
@@ -238,7 +285,9 @@ public final class Wire {
         });
   }
 
-  /** The names of the brokers that have a topic, as a name server says now. */
+  /**
+   * Fetches the names of the brokers that host a topic from a name server.
+   */
   public List<String> brokers(String topic) {
     return await(session.routes().ask(topic)).shares().stream()
         .filter(Route.Share::listed)
@@ -246,16 +295,16 @@ public final class Wire {
         .toList();
   }
 
-  /** Where a broker is that a route has named. */
+  /**
+   * Returns the address of a broker that has appeared in a route.
+   */
   public Address address(String broker) {
     return session.routes().brokers().named(broker).address();
   }
 
   /**
-   * Asks a broker that a route has named, again while an answer is missing. What is attached to the
-   * answer must not block.
-   *
-   * @param others codes that are no failure either
+   * Sends a request to a broker that has appeared in a route, and retries if no response arrives. Callbacks on the returned future must not block.
+   * @param others additional response codes that count as success
    */
   public CompletableFuture<Frame> ask(
       String broker, Request request, String what, Set<Integer> others) {
@@ -267,19 +316,25 @@ public final class Wire {
         : Exchange.begin(session.transport(), ask);
   }
 
-  /** The same for a request that does no harm when it comes twice, and has to succeed. */
+  /**
+   * Like {@link #ask}, for an idempotent request that accepts only the success code.
+   */
   public CompletableFuture<Frame> askRepeatable(String broker, Request request, String what) {
     Link link = session.routes().brokers().named(broker);
     return Exchange.begin(
         session.transport(), new Exchange.Ask(link, request, what, Set.of(), () -> true, true));
   }
 
-  /** Asks any name server, and waits. {@link Codes#NOTHING_STORED} is no failure. */
+  /**
+   * Sends a request to any name server and waits. {@link Codes#NOTHING_STORED} counts as success.
+   */
   public Frame askNameServer(Request request, String what) {
     return await(session.routes().ask(request, what, Codes.NOTHING_STORED));
   }
 
-  /** Joins a group whose members share out the queues. What this returns leaves it, and waits. */
+  /**
+   * Joins a group whose queues are assigned among the members. Returns an action that leaves the group and waits for completion.
+   */
   public Runnable join(Group group, Shares shares) {
     Member member = new Member(session, group, shares::shared);
     Future<?> care = session.transport().every(CARE_MS, () -> member.care(session.clock().nanos()));

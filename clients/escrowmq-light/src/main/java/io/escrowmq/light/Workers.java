@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads of a subscription, and the messages that it holds for them. Thread-safe. */
+/**
+ * Runs a subscription's listener on a thread pool and tracks the in-flight messages. Thread-safe.
+ */
 final class Workers {
 
   private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-  /** Between two looks whether everything has ended. */
+  /**
+   * The interval between checks whether all messages are settled.
+   */
   private static final long LOOK_MS = 5;
 
   private final Session session;
@@ -42,10 +46,14 @@ final class Workers {
   private volatile boolean closing;
   private volatile boolean abandoned;
 
-  /** The application's listener, and the most messages that it gets at once. */
+  /**
+   * The application's listener and its maximum batch size.
+   */
   record Calling(Listener<List<Received>> listener, int batch) {}
 
-  /** A thread that calls listeners. It is no daemon: a program that listens has not ended. */
+  /**
+   * A thread that calls listeners. Not a daemon, so that an open subscription keeps the JVM running.
+   */
   static final class Worker extends Thread {
     private Worker(Runnable task, String group) {
       super(task, "escrowmq-listener-" + group);
@@ -54,9 +62,8 @@ final class Workers {
   }
 
   /**
-   * Has no thread yet.
-   *
-   * @param room is told when more messages are wanted
+   * Creates the pool without starting a thread.
+   * @param room called when the pool may accept more messages
    */
   Workers(Session session, Listening listening, Calling calling, Runnable room) {
     this.session = session;
@@ -71,16 +78,18 @@ final class Workers {
             listening.threads(),
             0,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // bounded by the workload
+            new LinkedBlockingQueue<>(), // bounded by the prefetch limit
             task -> {
               Thread worker = new Worker(task, listening.group().name());
               worker.setContextClassLoader(application);
               return worker;
             },
-            (task, closed) -> task.run()); // which gives its messages back by then
+            (task, closed) -> task.run()); // after shutdown, a job only returns its messages
   }
 
-  /** Starts one thread; the others begin when messages come. */
+  /**
+   * Starts one thread. The others start when messages arrive.
+   */
   void start() {
     threads.prestartCoreThread();
   }
@@ -101,7 +110,9 @@ final class Workers {
     return workload.wanted();
   }
 
-  /** Messages and pops about which a broker is still to hear. */
+  /**
+   * Returns the counter of unsettled messages and in-flight pops.
+   */
   AtomicInteger unsettled() {
     return unsettled;
   }
@@ -110,12 +121,16 @@ final class Workers {
     return closing;
   }
 
-  /** True once no call of the listener may begin. */
+  /**
+   * Whether no further listener call may start.
+   */
   boolean isAbandoned() {
     return abandoned;
   }
 
-  /** Has the messages of one answer worked on. Does not block. */
+  /**
+   * Submits the messages of one response for processing. Does not block.
+   */
   void take(List<Held> leases, int bytes) {
     Delivery delivery = new Delivery(leases, session.clock().nanos());
     unsettled.addAndGet(leases.size());
@@ -162,7 +177,9 @@ final class Workers {
         new Received.Origin(session, held.broker()));
   }
 
-  /** Has the broker copy a message that failed at this attempt, and waits; false if it does not. */
+  /**
+   * Sends a failed message back to the broker for a retry or as a dead letter, and waits. Returns false if the broker did not take the message.
+   */
   boolean sendBack(Held held, int delayLevel, int attempt) {
     if (listening.broadcasts()) {
       return false;
@@ -173,14 +190,15 @@ final class Workers {
     Request back = listening.group().sendBack(message, delayLevel);
     most.ifPresent(limit -> back.with("maxReconsumeTimes", limit - 1));
     try {
-      // The broker knows nothing of attempts in order, and may have deleted the message by now.
+      // The broker does not count local attempts of ordered consumption, and may already have
+      // deleted the message.
       if ((isLast && attempt > message.earlierAttempts() + 1)
           || ask(held, back, Set.of(Codes.SYSTEM_ERROR)).code() != Codes.SUCCESS) {
         ask(held, listening.group().copy(message, delayLevel, attempt, most), Set.of());
       }
       return true;
     } catch (ClientException e) {
-      log.warn("{}; it is tried here again", e.getMessage());
+      log.warn("{}; retrying the message locally", e.getMessage());
       return false;
     }
   }
@@ -194,7 +212,9 @@ final class Workers {
         () -> what);
   }
 
-  /** Calls the listener; returns what it threw. */
+  /**
+   * Calls the listener. Returns the exception that the listener threw, or null.
+   */
   @Nullable Throwable call(List<Received> messages, Delivery delivery) {
     long before = session.clock().nanos();
     Throwable failure = failureOf(messages);
@@ -217,19 +237,23 @@ final class Workers {
     try {
       calling.listener().handle(Collections.unmodifiableList(messages));
       return null;
-    } catch (Throwable e) { // the top of a thread, as far as the application is concerned
+    } catch (Throwable e) { // for application code, this is the top of the thread
       return e;
     }
   }
 
-  /** A message of the delivery needs no renewal any more. */
+  /**
+   * Records that one message of the batch needs no further renewal.
+   */
   void ended(Delivery delivery) {
     if (delivery.endsWithOne()) {
       deliveries.remove(delivery);
     }
   }
 
-  /** Renews leases and ends pauses. For the timer's thread. */
+  /**
+   * Renews leases and resubmits the jobs whose backoff has elapsed. Called on the timer thread.
+   */
   void care() {
     long now = session.clock().nanos();
     deliveries.forEach(delivery -> delivery.renewIfDue(listening.leaseTime(), now));
@@ -240,18 +264,24 @@ final class Workers {
     }
   }
 
-  /** True if the listener has had messages for so long that they are left to others. */
+  /**
+   * Whether the listener has made no progress for so long that its leases are no longer renewed.
+   */
   boolean hangs() {
     long now = session.clock().nanos();
     return deliveries.stream().anyMatch(delivery -> delivery.hangs(now));
   }
 
-  /** No further messages are asked for. */
+  /**
+   * Stops fetching messages.
+   */
   void beginToClose() {
     closing = true;
   }
 
-  /** True if brokers have heard of all messages by the deadline. */
+  /**
+   * Waits until all messages are settled. Returns false if the deadline passes first.
+   */
   boolean awaitSettled(long deadlineNanos) throws InterruptedException {
     while (unsettled.get() > 0 && deadlineNanos - session.clock().nanos() > 0) {
       TimeUnit.MILLISECONDS.sleep(LOOK_MS);
@@ -259,7 +289,9 @@ final class Workers {
     return unsettled.get() == 0;
   }
 
-  /** Interrupts the listeners, and gives back what none has begun. */
+  /**
+   * Interrupts the listeners and returns the messages that no listener has started.
+   */
   void abandon() {
     abandoned = true;
     threads.shutdownNow().forEach(Runnable::run);

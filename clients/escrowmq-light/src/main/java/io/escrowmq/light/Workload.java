@@ -4,20 +4,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How many messages a subscription asks for: as many as its listener finishes in a second. More
- * would be withheld from other clients; fewer cost the broker a write for each handful.
- * Thread-safe; its figures are estimates.
+ * Limits a subscription's prefetch to the number of messages that the listener processes in one second. A larger prefetch would withhold messages from other clients; a smaller one would cost the broker a write for every few messages. Thread-safe; the figures are estimates.
  */
 final class Workload {
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** One full answer is worked on while the next one comes. */
+  /**
+   * Allows one full response to be processed while the next is fetched.
+   */
   private static final int MOST_HELD = 2 * Listening.MOST_AT_ONCE;
 
   private static final int MOST_HELD_BYTES = 32 << 20;
 
-  /** A new time counts for one in so many. */
+  /**
+   * A new sample has a weight of one over this value in the moving average.
+   */
   private static final int INERTIA = 8;
 
   private final boolean ordered;
@@ -26,7 +28,9 @@ final class Workload {
   private final AtomicInteger messages = new AtomicInteger();
   private final AtomicInteger jobs = new AtomicInteger();
 
-  /** For one message; 0 before the first. */
+  /**
+   * The average processing time per message; 0 before the first message.
+   */
   private volatile long meanNanos;
 
   private volatile int meanBytes = 1;
@@ -37,12 +41,14 @@ final class Workload {
     this.batch = batch;
   }
 
-  /** How many to ask for now; 0 for none. */
+  /**
+   * Returns the number of messages to fetch next, or 0 for none.
+   */
   int wanted() {
     long mean = meanNanos;
     long perThread = mean == 0 ? 0 : SECOND_NANOS / mean;
     long fitting = Math.min(MOST_HELD, MOST_HELD_BYTES / meanBytes);
-    if (ordered) { // one thread works on all that a queue gives
+    if (ordered) { // one thread processes all messages fetched from a queue
       long one = Math.max(batch, Math.min(perThread, fitting));
       return jobs.get() < threads ? (int) Math.min(one, Listening.MOST_AT_ONCE) : 0;
     }
@@ -58,13 +64,17 @@ final class Workload {
     meanBytes = Math.max(1, bytes / count);
   }
 
-  /** A job waits for a thread. */
+  /**
+   * Records that a job was submitted to the thread pool.
+   */
   void queued(int count) {
     messages.addAndGet(count);
     jobs.incrementAndGet();
   }
 
-  /** It has ended, or pauses: a queue that is stuck must not hold up the others. */
+  /**
+   * Records that a job has finished or is backing off. A blocked queue must not hold up the other queues.
+   */
   void left(int count) {
     messages.addAndGet(-count);
     jobs.decrementAndGet();

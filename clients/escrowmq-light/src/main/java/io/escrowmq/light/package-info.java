@@ -1,11 +1,5 @@
 /**
- * The light client: sends and receives over the remoting protocol, without the official client.
- * Applications begin at {@link io.escrowmq.light.EscrowClient}. Inside, an {@code Exchange} tries a
- * request until it is decided, over the {@code Link} to a broker, which has one {@code Connection}
- * at a time; {@code Routes} knows the brokers of each topic. A {@link
- * io.escrowmq.light.Subscription} has a {@code Source}, which is {@code Pops} with a {@code Popper}
- * for each broker or {@code Pulls} with a {@code QueueReader} for each queue, and {@code Job}s for
- * its threads. Only these and the application's own threads ever wait for an answer.
+ * The light client, which sends and receives over the remoting protocol without the official client. Applications start at {@link io.escrowmq.light.EscrowClient}. Internally, a {@code Exchange} retries a request over the {@code Link} to a broker, which has one {@code Connection} at a time; {@code Routes} knows the brokers of each topic. A {@link io.escrowmq.light.Subscription} has a {@code Source}: either {@code Pops} with a {@code Popper} per broker, or {@code Pulls} with a {@code QueueReader} per queue. Listener threads run each {@code Job}. Only listener threads and application threads ever block on a response.
  */
 @NullMarked
 package io.escrowmq.light;

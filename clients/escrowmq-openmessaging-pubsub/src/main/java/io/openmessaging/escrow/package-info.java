@@ -1,6 +1,5 @@
 /**
- * Where OpenMessaging looks for the driver {@code escrow}. What it does is in {@link
- * io.escrowmq.openmessaging.pubsub}.
+ * The package in which OpenMessaging looks up the driver {@code escrow}. The implementation is in {@link io.escrowmq.openmessaging.pubsub}.
  */
 @NullMarked
 package io.openmessaging.escrow;

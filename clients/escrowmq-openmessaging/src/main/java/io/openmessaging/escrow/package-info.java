@@ -1,6 +1,5 @@
 /**
- * Where OpenMessaging looks for the driver of an address that begins with {@code oms:escrow:}. What
- * it does is in {@link io.escrowmq.openmessaging.standard}.
+ * The package in which OpenMessaging looks up the driver for URLs that start with {@code oms:escrow:}. The implementation is in {@link io.escrowmq.openmessaging.standard}.
  */
 @NullMarked
 package io.openmessaging.escrow;

@@ -3,9 +3,8 @@ package io.escrowmq.saga;
 import io.escrowmq.light.internal.Json;
 
 /**
- * What is said to a command.
- *
- * @param members of its JSON, without the token
+ * The reply to a command.
+ * @param members the members of the reply's JSON, without the token
  */
 record Answer(String members) {
   static final Answer DONE = done(Payloads.NULL, false);
@@ -28,7 +27,9 @@ record Answer(String members) {
     return new Answer("\"failed\":" + reason(reason));
   }
 
-  /** As JSON. */
+  /**
+   * Returns the reason, truncated, as a JSON string.
+   */
   static String reason(String text) {
     return Json.quote(text.substring(0, Math.min(text.length(), LONGEST_REASON)));
   }

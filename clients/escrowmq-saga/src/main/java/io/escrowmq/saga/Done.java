@@ -3,7 +3,9 @@ package io.escrowmq.saga;
 import io.escrowmq.light.internal.Json;
 import java.util.List;
 
-/** What earlier steps of a saga have answered. Immutable. */
+/**
+ * The answers of a saga's earlier steps. Immutable.
+ */
 public final class Done {
   private final Members answers;
   private final List<String> tooLarge;
@@ -15,15 +17,16 @@ public final class Done {
     this.payloads = payloads;
   }
 
-  /** False for a step that was left out, comes later or runs beside this one. */
+  /**
+   * Whether the step has an answer. False for a step that was left out, comes later or runs in parallel with this one.
+   */
   public boolean has(String step) {
     return answers.has(step) || tooLarge.contains(step);
   }
 
   /**
-   * The answer of a step.
-   *
-   * @throws IllegalStateException if there is none, or it is null
+   * Returns the answer of a step.
+   * @throws IllegalStateException if there is no answer, the answer is null, or it was too large to pass on
    */
   public <A> A get(String step, Class<A> type) {
     if (tooLarge.contains(step)) {
@@ -36,7 +39,7 @@ public final class Done {
         answers.has(step) ? payloads.read("the answer of " + step, answers.json(step), type) : null;
     if (answer == null) {
       throw new IllegalStateException(
-          "step " + step + " has answered nothing; those that are done: " + answers.raw().keySet());
+          "step " + step + " has no answer; the steps that are done: " + answers.raw().keySet());
     }
     return Types.cast(answer);
   }

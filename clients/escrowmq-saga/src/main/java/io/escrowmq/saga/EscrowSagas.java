@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts sagas and serves their steps, over a client. What is served ends with its {@link
- * Subscription}, or with the client. Thread-safe.
+ * Starts sagas and serves their steps through a client. Serving ends when its {@link Subscription}
+ * or the client is closed. Thread-safe.
  *
  * <pre>{@code
  * EscrowSagas sagas = new EscrowSagas(client, json);
@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
 public final class EscrowSagas {
   private static final Logger log = LoggerFactory.getLogger(EscrowSagas.class);
 
-  /** For a command whose answer no server took. */
+  /**
+   * The retry delays for a command whose reply no server accepted.
+   */
   private static final Duration[] PAUSES = {
     Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30)
   };
@@ -39,26 +41,25 @@ public final class EscrowSagas {
     Answer answer(Members command) throws Exception;
   }
 
-  /** Connects to nobody by itself. */
+  /**
+   * Creates an instance, which opens no connections of its own.
+   */
   public EscrowSagas(EscrowClient client, SagaJson json) {
     this.client = client;
     this.payloads = new Payloads(json);
   }
 
   /**
-   * Starts a saga, and returns when its start is stored. May be repeated: a name and a key have one
-   * saga until 7 days after its end.
-   *
+   * Starts a saga, and returns when the start is stored. The call can be retried safely: a name and a key identify one saga until 7 days after its end.
    * @throws ClientException as {@link EscrowClient#send}
    */
   public <T> void start(Saga<T> saga, String key, T input) {
-    // By the ordering key a repetition comes to the broker that knows the first start.
+    // The ordering key routes a retry to the broker that has the first start.
     client.send(startOf(saga, key, input).orderedBy(key));
   }
 
   /**
-   * Starts a saga exactly if a transaction commits.
-   *
+   * Starts a saga if and only if the transaction commits.
    * @throws ClientException as {@link Transaction#send}
    */
   public <T> void start(Transaction transaction, Saga<T> saga, String key, T input) {
@@ -70,8 +71,7 @@ public final class EscrowSagas {
   }
 
   /**
-   * Runs a saga's functions with two parameters when the server asks. Its topic and its group are
-   * {@code NAME-compose}.
+   * Runs a saga's two-parameter functions when the server requests their commands. The topic and the consumer group are {@code NAME-compose}.
    */
   public Subscription serve(Saga<?> saga) {
     String topic = saga.composeTopic();
@@ -79,24 +79,22 @@ public final class EscrowSagas {
   }
 
   /**
-   * Serves a step whose effects happen once, by a row in the table {@code escrow_step}. All that
-   * serve it need the same database. Its topic and its group have the step's name.
-   *
-   * @throws IllegalArgumentException if it does not say how it is undone
+   * Serves a step whose effects happen exactly once, guarded by a row in the table {@code escrow_step}. All instances that serve the step must use the same database. The topic and the consumer group have the step's name.
+   * @throws IllegalArgumentException if the step does not declare how it is undone
    */
   public Subscription serve(Step<?, ?> step, DataSource database) {
     return serve(step, LocalTransactions.of(database));
   }
 
-  /** The same with the transactions of a framework. */
+  /**
+   * Serves a step like {@link #serve(Step, DataSource)}, but with the transactions of a framework.
+   */
   public Subscription serve(Step<?, ?> step, LocalTransactions database) {
     return serve(new Participant(step, Optional.of(database), payloads));
   }
 
   /**
-   * Serves an {@link Step#outside} step without a database. Its provider has to do what the table
-   * would: have one effect for an id, and none for an id that was undone, even if the undo came
-   * first.
+   * Serves an {@link Step#outside} step without a database. The external provider must give the guarantees that the table would: one effect for each id, and no effect for an id that was undone, even if the undo arrived first.
    */
   public Subscription serve(Step<?, ?> step) {
     return serve(new Participant(step, Optional.empty(), payloads));
@@ -109,8 +107,7 @@ public final class EscrowSagas {
   }
 
   /**
-   * A failure is an answer too: the server counts it and sends the command again. A command is
-   * acknowledged after its answer.
+   * Serves commands. A failure is also sent as a reply: the server counts it and resends the command. A command is acknowledged after its reply is sent.
    */
   private Subscription serve(Listening listening, Service service) {
     return client.listen(
@@ -124,9 +121,9 @@ public final class EscrowSagas {
   private static Answer answer(Service service, Members command) {
     try {
       return service.answer(command);
-    } catch (Exception e) { // whatever the application throws
+    } catch (Exception e) { // any exception from the application
       log.warn(
-          "Step {} of saga {} with the key {} failed to {}; the server will ask again",
+          "Step {} of saga {} with the key {} failed to {}; the server will retry",
           command.text("step"),
           command.text("saga"),
           command.text("key"),

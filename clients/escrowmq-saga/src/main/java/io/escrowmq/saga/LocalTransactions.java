@@ -4,23 +4,28 @@ import java.sql.Connection;
 import javax.sql.DataSource;
 
 /**
- * The transactions of the database in which a service has its effects and the table {@code
- * escrow_step}. Thread-safe.
+ * Runs transactions in the database that holds a service's effects and the table {@code escrow_step}. Thread-safe.
  */
 public interface LocalTransactions {
-  /** What is done in one. */
+  /**
+   * The work of one transaction.
+   */
   @FunctionalInterface
   interface Work<T> {
-    /** Neither commits nor rolls back. */
+    /**
+     * Does the work. It must neither commit nor roll back.
+     */
     T on(Connection connection) throws Exception;
   }
 
   /**
-   * Does the work in a new transaction and commits. If it throws, rolls back and throws the same.
+   * Runs the work in a new transaction and commits. If the work throws, rolls back and rethrows.
    */
   <T> T run(Work<T> work) throws Exception;
 
-  /** With a connection of its own for each. */
+  /**
+   * Returns an implementation that uses a separate connection for each transaction.
+   */
   static LocalTransactions of(DataSource database) {
     return new PlainTransactions(database);
   }

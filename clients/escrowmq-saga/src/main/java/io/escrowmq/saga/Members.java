@@ -4,20 +4,20 @@ import io.escrowmq.light.internal.Json;
 import java.util.Map;
 
 /**
- * The members of an object of JSON that a server wrote. Values stay the text that they were: no
- * number is rounded.
- *
- * @param raw by name
+ * The members of a JSON object that a server wrote. Values keep their original text, so no number is rounded.
+ * @param raw the values by name
  */
 record Members(Map<String, String> raw) {
 
-  /** Throws {@link IllegalArgumentException} if the text is no object. */
+  /**
+   * Parses the text. Throws {@link IllegalArgumentException} if it is not an object.
+   */
   static Members of(String json) {
     try {
       return new Members(Json.rawMembers(json));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "this is no message of a saga: it is no object of JSON", e);
+          "this is not a saga message: it is not a JSON object", e);
     }
   }
 
@@ -29,7 +29,7 @@ record Members(Map<String, String> raw) {
     String json = raw.get(name);
     if (json == null) {
       throw new IllegalArgumentException(
-          "this is no message of a saga: it has no \"" + name + "\"");
+          "this is not a saga message: it has no \"" + name + "\"");
     }
     return json;
   }

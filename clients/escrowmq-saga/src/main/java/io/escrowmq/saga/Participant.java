@@ -6,9 +6,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * Answers the commands of one step, which may come again, late and in any order. Nothing is
- * answered that is not committed. Thread-safe.
- *
+ * Handles the commands of one step, which may be duplicated, late or out of order. A reply is sent only after its effect is committed. Thread-safe.
  * @param database empty for a step that is idempotent by itself
  */
 record Participant(Step<?, ?> step, Optional<LocalTransactions> database, Payloads payloads) {
@@ -65,8 +63,7 @@ record Participant(Step<?, ?> step, Optional<LocalTransactions> database, Payloa
   }
 
   /**
-   * Written before it is told, or a second delivery could still succeed. If one was quicker, its
-   * row answers.
+   * Stores the refusal before replying, because otherwise a second delivery could still succeed. If another delivery was faster, its row determines the reply.
    */
   private Answer refuse(Members command, String reason) throws Exception {
     if (database.isEmpty()) {
@@ -122,7 +119,7 @@ record Participant(Step<?, ?> step, Optional<LocalTransactions> database, Payloa
   }
 
   /**
-   * Whether there is something to undo or confirm; throws if row and command contradict each other.
+   * Whether there is an effect to undo or confirm. Throws if the row and the command contradict each other.
    */
   private boolean hasEffect(Members command, Fence.State state, boolean undoing) {
     if (state == Fence.State.NEW && command.has("answer")) {

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
-/** The application's JSON, with what all its callers need. */
+/**
+ * Wraps the application's JSON library with null handling, a size limit and error messages.
+ */
 record Payloads(SagaJson json) {
   static final String NULL = "null";
 
@@ -15,7 +17,7 @@ record Payloads(SagaJson json) {
     String text;
     try {
       text = value == null ? NULL : json.write(value);
-    } catch (Exception e) { // whatever the application's library throws
+    } catch (Exception e) { // any exception from the application's library
       throw new IllegalArgumentException(what + " cannot be written as JSON: " + e.getMessage(), e);
     }
     int bytes = text.getBytes(UTF_8).length;
@@ -29,9 +31,9 @@ record Payloads(SagaJson json) {
   @Nullable Object read(String what, String text, Type type) {
     try {
       return text.equals(NULL) ? null : json.read(text, type);
-    } catch (Exception e) { // as above
+    } catch (Exception e) { // any exception from the application's library
       throw new IllegalArgumentException(
-          what + " is no " + type.getTypeName() + ": " + e.getMessage(), e);
+          what + " is not a valid " + type.getTypeName() + ": " + e.getMessage(), e);
     }
   }
 }

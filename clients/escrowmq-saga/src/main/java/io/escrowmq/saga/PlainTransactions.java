@@ -4,7 +4,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/** Transactions with nothing but JDBC. */
+/**
+ * Runs transactions with plain JDBC.
+ */
 record PlainTransactions(DataSource database) implements LocalTransactions {
   @Override
   public <T> T run(Work<T> work) throws Exception {
@@ -15,7 +17,7 @@ record PlainTransactions(DataSource database) implements LocalTransactions {
       try {
         result = work.on(connection);
         connection.commit();
-      } catch (Exception | Error e) { // whatever the application throws
+      } catch (Exception | Error e) { // any exception from the application
         rollBack(connection, before, e);
         throw e;
       }
@@ -24,7 +26,9 @@ record PlainTransactions(DataSource database) implements LocalTransactions {
     }
   }
 
-  /** Auto-commit stays off unless the rollback succeeds: to switch it on would commit. */
+  /**
+   * Auto-commit stays off unless the rollback succeeds, because enabling it would commit.
+   */
   private static void rollBack(Connection connection, boolean autoCommit, Throwable cause) {
     try {
       connection.rollback();

@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a saga. The server sends each command to the topic with its step's name; when one is
- * refused, it has the others undone, last first. Immutable: each method returns another one.
+ * The definition of a saga's steps. The server sends each command to the topic with its step's name.
+ * When a step is refused, the server has the other steps undone in reverse order. Immutable: each
+ * method returns a new instance.
  *
  * <pre>{@code
  * Saga.of("travel", Trip.class)
@@ -24,14 +25,18 @@ import org.jspecify.annotations.Nullable;
  *     .pivot("take-payment", (trip, done) -> new Payment(trip.card(), done.get("book-flight", Seat.class).cents()));
  * }</pre>
  *
- * <p>A function with one parameter runs at the start. One with two runs when its turn comes, in any
- * instance of the application, and perhaps more than once. A command that is null leaves its step
- * out. Methods throw {@link IllegalArgumentException} for what no saga can be.
+ * <p>A function with one parameter runs when the saga starts. A function with two parameters runs
+ * when its step begins, in any instance of the application, and possibly more than once. A null
+ * command leaves its step out. Methods throw {@link IllegalArgumentException} for an invalid
+ * definition.
  *
- * @param <T> what it is started with
+ *
+ * @param <T> the type of the saga's input
  */
 public final class Saga<T> {
-  /** Takes starts and answers. */
+  /**
+   * The topic that receives starts and replies.
+   */
   public static final String TOPIC = "EMQ_SAGA";
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|-]{1,100}");
@@ -51,7 +56,9 @@ public final class Saga<T> {
     PIVOT
   }
 
-  /** A step; without a function if it has one of the later ones. */
+  /**
+   * A step. It has no function here if its command is composed later.
+   */
   private record Part<T>(
       String name,
       Place place,
@@ -70,9 +77,8 @@ public final class Saga<T> {
   }
 
   /**
-   * One without steps.
-   *
-   * @param name up to 100 characters of a-z, A-Z, 0-9, -, _ and |, as those of steps
+   * Creates a saga without steps.
+   * @param name up to 100 characters of a-z, A-Z, 0-9, -, _ and |, like the names of steps
    */
   public static <T> Saga<T> of(String name, Class<T> input) {
     return new Saga<>(checked(name), input, List.of(), Map.of());
@@ -83,47 +89,55 @@ public final class Saga<T> {
       throw new IllegalArgumentException(
           "'"
               + name
-              + "' is no name of a saga or step: use 1 to 100 characters of a-z, A-Z, 0-9, -, _ and |");
+              + "' is not a valid name of a saga or step: use 1 to 100 characters of a-z," + " A-Z, 0-9, -, _ and |");
     }
     return name;
   }
 
-  /** With a step that begins when those before it are done. */
+  /**
+   * Adds a step that begins when the previous steps are done.
+   */
   public Saga<T> step(String step, Function<T, ? extends @Nullable Object> command) {
     return with(step, Place.NEXT, command);
   }
 
-  /** The same, with a command that is made of their answers. */
+  /**
+   * Adds a step that begins when the previous steps are done, with a command that is built from their answers.
+   */
   public Saga<T> step(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
     return with(step, Place.NEXT, null).retired(step, command);
   }
 
-  /** With a step that runs side by side with the one before; up to 16 do. */
+  /**
+   * Adds a step that runs in parallel with the previous one. Up to 16 steps can run in parallel.
+   */
   public Saga<T> together(String step, Function<T, ? extends @Nullable Object> command) {
     return with(step, Place.TOGETHER, command);
   }
 
-  /** The same, with a command that is made of earlier answers. */
+  /**
+   * Adds a parallel step with a command that is built from earlier answers.
+   */
   public Saga<T> together(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
     return with(step, Place.TOGETHER, null).retired(step, command);
   }
 
   /**
-   * With the step that decides: once it is done, nothing is undone, and later steps are tried until
-   * they succeed.
+   * Adds the pivot, the step that decides the saga: once it is done, nothing is undone, and later steps are retried until they succeed.
    */
   public Saga<T> pivot(String step, Function<T, ? extends @Nullable Object> command) {
     return with(step, Place.PIVOT, command);
   }
 
-  /** The same, with a command that is made of earlier answers. */
+  /**
+   * Adds the pivot with a command that is built from earlier answers.
+   */
   public Saga<T> pivot(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
     return with(step, Place.PIVOT, null).retired(step, command);
   }
 
   /**
-   * How long the last step may take, waiting and retries included: 1 s to 30 days; an hour unless
-   * this is said. Then the saga turns back, or the pivot is asked for its last word.
+   * Sets the time limit of the most recently added step, including waiting and retries: 1 s to 30 days, one hour by default. When the limit expires, the saga turns back or, for the pivot, requests a final answer.
    */
   public Saga<T> within(Duration limit) {
     if (steps.isEmpty()
@@ -140,7 +154,9 @@ public final class Saga<T> {
     return new Saga<>(name, input, all, later);
   }
 
-  /** Keeps the function of a step that new sagas no longer have, for those that began with it. */
+  /**
+   * Keeps the function of a step that new sagas no longer have, for the sagas that started with that step.
+   */
   public Saga<T> retired(String step, BiFunction<T, Done, ? extends @Nullable Object> command) {
     Map<String, BiFunction<T, Done, ? extends @Nullable Object>> all = new HashMap<>(later);
     if (all.put(checked(step), command) != null) {
@@ -184,12 +200,16 @@ public final class Saga<T> {
     return new IllegalArgumentException("saga " + name + " has two steps called " + step);
   }
 
-  /** As it was given. */
+  /**
+   * Returns the saga's name.
+   */
   public String name() {
     return name;
   }
 
-  /** Where the server sends a {@link SagaEnd} for each of these sagas. */
+  /**
+   * Returns the topic to which the server sends a {@link SagaEnd} for each of these sagas.
+   */
   public String endTopic() {
     return name + "-ended";
   }
@@ -198,16 +218,16 @@ public final class Saga<T> {
     return name + "-compose";
   }
 
-  /** Whether it has functions with two parameters, which the application has to serve. */
+  /**
+   * Whether the saga has two-parameter functions, which the application must serve.
+   */
   public boolean composes() {
     return !later.isEmpty();
   }
 
   /**
-   * The body of the message to {@link #TOPIC} that starts one. What a server would refuse of it is
-   * refused here: one that is enqueued in a database reaches the server only after the commit.
-   *
-   * @param key tells it from others with this name: 1 to 255 characters
+   * Returns the body of the message to {@link #TOPIC} that starts a saga. The server's validation is also applied here, because a start that is enqueued in a database reaches the server only after the commit.
+   * @param key distinguishes the saga from others with this name; 1 to 255 characters
    */
   public String startOf(String key, T value, SagaJson json) {
     if (steps.isEmpty()
@@ -264,7 +284,9 @@ public final class Saga<T> {
     return "{\"name\":" + Json.quote(step.name()) + command + place + within + "}";
   }
 
-  /** The command that the server asks for. */
+  /**
+   * Builds the command that the server requests.
+   */
   Answer compose(Members request, Payloads payloads) {
     String step = request.text("step");
     BiFunction<T, Done, ? extends @Nullable Object> function = later.get(step);

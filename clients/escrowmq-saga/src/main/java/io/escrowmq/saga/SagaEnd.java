@@ -1,17 +1,15 @@
 package io.escrowmq.saga;
 
 /**
- * The message on the topic {@code NAME-ended}: one for each saga.
- *
- * @param complete true if all steps are done; false if none has left an effect
- * @param step at which it turned back; empty if it is complete
- * @param reason why it did
+ * The message on the topic {@code NAME-ended}, sent once for each saga.
+ * @param complete true if all steps are done; false if no step has left an effect
+ * @param step the step at which the saga turned back; empty if it is complete
+ * @param reason the reason why the saga turned back
  */
 public record SagaEnd(String saga, String key, boolean complete, String step, String reason) {
   /**
-   * Reads the body of such a message.
-   *
-   * @throws IllegalArgumentException if it is another one
+   * Parses the body of such a message.
+   * @throws IllegalArgumentException if the body is that of another kind of message
    */
   public static SagaEnd parse(String json) {
     Members end = Members.of(json);

@@ -3,13 +3,16 @@ package io.escrowmq.saga;
 import java.lang.reflect.Type;
 
 /**
- * Makes JSON of inputs, commands and answers, and reads it, with the application's own library.
- * Thread-safe.
+ * Converts inputs, commands and answers to and from JSON with the application's own library. Thread-safe.
  */
 public interface SagaJson {
-  /** One value of JSON. */
+  /**
+   * Returns the object as one JSON value.
+   */
   String write(Object value) throws Exception;
 
-  /** What {@link #write} wrote, here or in another service; never the text {@code null}. */
+  /**
+   * Parses JSON that {@link #write} produced in this or another service. The text is never {@code null}, the JSON literal.
+   */
   Object read(String json, Type type) throws Exception;
 }

@@ -5,12 +5,9 @@ import java.sql.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service does for a step, and how it takes that back. Immutable: each method returns
- * another one. Before it is served, it has to say one of {@link #undo}, {@link #nothingToUndo} and
- * {@link #cannotBeUndone}.
- *
- * @param <C> its command
- * @param <A> its answer
+ * Defines how a service executes a step and how it undoes the step. Immutable: each method returns a new instance. Before a step is served, one of {@link #undo}, {@link #nothingToUndo} and {@link #cannotBeUndone} must be called.
+ * @param <C> the type of the command
+ * @param <A> the type of the answer
  */
 public final class Step<C, A> {
   private static final int MOST_THREADS = 1_024;
@@ -22,26 +19,27 @@ public final class Step<C, A> {
   private final boolean outside;
   private final int threads;
 
-  /** Does a step. */
+  /**
+   * Executes a step.
+   */
   @FunctionalInterface
   public interface Work<C, A> {
     /**
-     * Has the effect.
-     *
-     * @return for later steps, the undo and the confirmation; may be null
-     * @throws StepRefused to say no for good; anything else to be tried again
+     * Applies the step's effect.
+     * @return the answer, which is passed to later steps, the undo and the confirmation; may be null
+     * @throws StepRefused to refuse the step permanently; any other exception causes a retry
      */
     @Nullable A on(C command, StepCall call) throws Exception;
   }
 
-  /** Undoes or confirms a step. It is tried until it succeeds. */
+  /**
+   * Undoes or confirms a step. It is retried until it succeeds.
+   */
   @FunctionalInterface
   public interface Sequel<C, A> {
     /**
-     * Has the effect.
-     *
-     * @param answer what the step returned. Null in the undo of an {@link #outside} step that has
-     *     not returned
+     * Applies the undo or the confirmation.
+     * @param answer the value that the step returned; null in the undo of an {@link #outside} step that has not returned
      */
     void on(C command, @Nullable A answer, StepCall call) throws Exception;
   }
@@ -70,16 +68,17 @@ public final class Step<C, A> {
   }
 
   /**
-   * A step.
-   *
-   * @param name as in the {@link Saga}; also that of its topic
+   * Creates a step.
+   * @param name the name used in the {@link Saga}, which is also the name of the step's topic
    */
   public static <C, A> Step<C, A> of(
       String name, Class<C> command, Class<A> answer, Work<C, A> work) {
     return ofTypes(name, command, answer, work);
   }
 
-  /** The same for types with parameters, such as {@code List<Seat>}. */
+  /**
+   * Creates a step with generic types, such as {@code List<Seat>}.
+   */
   public static <C, A> Step<C, A> ofTypes(String name, Type command, Type answer, Work<C, A> work) {
     return new Step<>(
         new Doing<>(Saga.checked(name), command, answer, work),
@@ -90,39 +89,44 @@ public final class Step<C, A> {
         8);
   }
 
-  /** What takes its effect back. It is not called for a step that never had one. */
+  /**
+   * Sets the function that undoes the step's effect. It is not called for a step that never had an effect.
+   */
   public Step<C, A> undo(Sequel<C, A> work) {
     return new Step<>(doing, Undoing.POSSIBLE, work, confirm, outside, threads);
   }
 
-  /** Its effect may stay when the saga turns back: it only reads, or sends a notice. */
+  /**
+   * Declares that the step's effect may remain when the saga turns back, for example because the step only reads or sends a notice.
+   */
   public Step<C, A> nothingToUndo() {
     return undo((command, answer, call) -> {});
   }
 
-  /** It is the pivot, or comes after it. It refuses a saga that has it elsewhere. */
+  /**
+   * Declares that the step cannot be undone, so it must be the pivot or come after it. The step refuses a saga that places it elsewhere.
+   */
   public Step<C, A> cannotBeUndone() {
     return new Step<>(doing, Undoing.IMPOSSIBLE, null, confirm, outside, threads);
   }
 
   /**
-   * Makes it try-confirm-cancel: the step only reserves, and this is called when all steps of the
-   * saga are done.
+   * Makes the step try-confirm-cancel: the step only reserves, and the given function is called when all steps of the saga are done.
    */
   public Step<C, A> confirm(Sequel<C, A> work) {
     return new Step<>(doing, undoing, undo, work, outside, threads);
   }
 
   /**
-   * Its effect is not in the database, and so may be asked for several times. It gives the provider
-   * {@link StepCall#id} as the idempotency key, and its undo cancels by that id; also after a
-   * refusal, because an earlier attempt may have got through.
+   * Declares that the step's effect is outside the database, so the step may run several times. The step must pass {@link StepCall#id} to the provider as the idempotency key, and its undo must cancel by that id. The undo also runs after a refusal, because an earlier attempt may have succeeded.
    */
   public Step<C, A> outside() {
     return new Step<>(doing, undoing, undo, confirm, true, threads);
   }
 
-  /** How many commands it works on at a time: 1 to 1,024; 8 unless this is said. */
+  /**
+   * Sets the number of commands that are processed concurrently: 1 to 1,024, 8 by default.
+   */
   public Step<C, A> concurrency(int count) {
     if (count < 1 || count > MOST_THREADS) {
       throw new IllegalArgumentException(
@@ -131,7 +135,9 @@ public final class Step<C, A> {
     return new Step<>(doing, undoing, undo, confirm, outside, count);
   }
 
-  /** As it was given. */
+  /**
+   * Returns the step's name.
+   */
   public String name() {
     return doing.name();
   }
@@ -173,7 +179,9 @@ public final class Step<C, A> {
     return threads;
   }
 
-  /** Does it, and returns its answer as JSON. */
+  /**
+   * Executes the step, and returns its answer as JSON.
+   */
   String run(Members command, @Nullable Connection connection, Payloads payloads) throws Exception {
     if (!canBeUndone() && command.text("place").equals("before-pivot")) {
       throw new StepRefused(
@@ -184,7 +192,9 @@ public final class Step<C, A> {
         doing.work().on(commandOf(command, payloads), new StepCall(command, connection)));
   }
 
-  /** Undoes or confirms it, as the command says. */
+  /**
+   * Undoes or confirms the step, as the command specifies.
+   */
   void follow(Members command, String answer, @Nullable Connection connection, Payloads payloads)
       throws Exception {
     String action = command.text("action");

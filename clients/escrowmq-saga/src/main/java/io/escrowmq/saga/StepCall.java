@@ -3,7 +3,9 @@ package io.escrowmq.saga;
 import java.sql.Connection;
 import org.jspecify.annotations.Nullable;
 
-/** What a step's method is called for. Valid during the call. */
+/**
+ * The context of a call to a step's function. Valid only during the call.
+ */
 public final class StepCall {
   private final Members command;
   private final @Nullable Connection connection;
@@ -14,26 +16,28 @@ public final class StepCall {
   }
 
   /**
-   * 32 hexadecimal digits: the same in every attempt, undo and confirmation of this step of this
-   * saga, and of no other. An outside provider takes it as its idempotency key.
+   * Returns an id of 32 hexadecimal digits that is unique to this step of this saga, and is the same in every attempt, undo and confirmation. Pass it to an external provider as the idempotency key.
    */
   public String id() {
     return command.text("id");
   }
 
-  /** The name of the saga. */
+  /**
+   * Returns the saga's name.
+   */
   public String saga() {
     return command.text("saga");
   }
 
-  /** With which the saga was started. */
+  /**
+   * Returns the key with which the saga was started.
+   */
   public String key() {
     return command.text("key");
   }
 
   /**
-   * In the transaction that also has the step's row. Neither commit, roll back nor close it.
-   *
+   * Returns the connection of the transaction that also writes the step's row. Do not commit, roll back or close it.
    * @throws IllegalStateException if the step is served without a database
    */
   public Connection connection() {

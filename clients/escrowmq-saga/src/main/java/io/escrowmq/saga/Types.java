@@ -2,7 +2,9 @@ package io.escrowmq.saga;
 
 import org.jspecify.annotations.Nullable;
 
-/** What was read as a type is of that type, or of its wrapper. */
+/**
+ * Casts deserialized values. A value that was read as a type has that type or its wrapper type.
+ */
 final class Types {
   private Types() {}
 

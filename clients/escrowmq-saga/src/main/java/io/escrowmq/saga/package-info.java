@@ -1,7 +1,5 @@
 /**
- * Sagas for applications: define one with {@link io.escrowmq.saga.Saga}, a service of it with
- * {@link io.escrowmq.saga.Step}, and start and serve both with {@link
- * io.escrowmq.saga.EscrowSagas}.
+ * Sagas for applications: define a saga with {@link io.escrowmq.saga.Saga}, implement its steps with {@link io.escrowmq.saga.Step}, and start and serve them with {@link io.escrowmq.saga.EscrowSagas}.
  */
 @NullMarked
 package io.escrowmq.saga;

@@ -52,7 +52,7 @@ final class SagaTest {
         .hasMessageContaining("two steps called a");
     assertThatThrownBy(() -> decided.step("b", it -> it).within(Duration.ofMinutes(1)))
         .hasMessageContaining("after the pivot");
-    assertThatThrownBy(() -> EMPTY.step("a b", it -> it)).hasMessageContaining("no name");
+    assertThatThrownBy(() -> EMPTY.step("a b", it -> it)).hasMessageContaining("not a valid name");
     assertThatThrownBy(() -> EMPTY.step("s-ended", it -> it)).hasMessageContaining("can be called");
     assertThatThrownBy(() -> decided.startOf("k\n", "x", new Jackson()))
         .hasMessageContaining("control characters");
@@ -89,7 +89,7 @@ final class SagaTest {
     assertThat(List.of(done.has("silent"), done.has("big"), done.has("other")))
         .containsExactly(true, true, false);
     assertThatThrownBy(() -> done.get("silent", String.class))
-        .hasMessageContaining("answered nothing");
+        .hasMessageContaining("has no answer");
     assertThatThrownBy(() -> done.get("big", String.class)).hasMessageContaining("512 KiB");
   }
 

@@ -4,7 +4,9 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Plain sends after the commit. What has not left when the application dies is lost. */
+/**
+ * Sends messages as plain sends after the commit. Messages that are unsent when the application crashes are lost.
+ */
 record AfterCommitPath(PlainSender plain) implements CommitPath {
 
   private static final Logger log = LoggerFactory.getLogger(AfterCommitPath.class);

@@ -9,8 +9,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The type of an answer, such as a list of orders. Spring's converters learn such types from the
- * parameter of a method that receives them, so this is one.
+ * The generic type of a reply, such as a list of orders. Spring's converters read such types from a method parameter, so this class poses as one.
  */
 final class AnswerType extends MethodParameter {
 
@@ -39,7 +38,9 @@ final class AnswerType extends MethodParameter {
     return type;
   }
 
-  /** Asked for to look into a type: an optional answer, for example. */
+  /**
+   * Spring clones a parameter to inspect a nested type, for example that of an optional reply.
+   */
   @Override
   public AnswerType clone() {
     return new AnswerType(this);

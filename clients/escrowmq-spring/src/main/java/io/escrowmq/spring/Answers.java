@@ -11,7 +11,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.UnexpectedRollbackException;
 
-/** What somebody who asked gets from a listener. */
+/**
+ * Sends a listener's reply, or its failure, to the requester.
+ */
 final class Answers {
 
   private static final Logger log = LoggerFactory.getLogger(Answers.class);
@@ -19,18 +21,17 @@ final class Answers {
   private Answers() {}
 
   /**
-   * Sends what a method has returned.
-   *
-   * @throws SendFailedException if it does not reach who asked
+   * Sends the return value of a listener method as the reply.
+   * @throws SendFailedException if the reply does not reach the requester
    */
   static void reply(Received question, SentPayload answer) {
-    String what = "the answer to message " + question.id() + " was not sent: ";
+    String what = "the reply to message " + question.id() + " was not sent: ";
     try {
       Outgoing reply =
           MessageDraft.withHeaders(
               Wire.replyTo(question, answer.body().array()), answer.headers().properties());
       if (!Wire.reply(question, reply)) {
-        throw new SendFailedException(what + "who asked is gone");
+        throw new SendFailedException(what + "the requester is no longer connected");
       }
     } catch (ClientException | IllegalArgumentException e) {
       throw new SendFailedException(what + e.getMessage(), e);
@@ -38,11 +39,8 @@ final class Answers {
   }
 
   /**
-   * Tells who asked that the listener failed.
-   *
-   * @return true if he knows now that nothing happened: then the message is done. False for
-   *     messages that ask nothing, for askers who are gone or do not understand failures, and if
-   *     nobody can say what happened: then it has to be delivered again
+   * Notifies the requester that the listener failed.
+   * @return true if the requester has confirmed the notice, so that the message is done. False if the message is not a request, the requester is gone or does not support notices, or the outcome of the transaction is unknown; the message must then be redelivered
    */
   static boolean tellsFailure(Received question, Exception why) {
     if (!FailureNotices.areWelcome(question, Instant.now()) || !isRolledBack(why)) {
@@ -51,12 +49,14 @@ final class Answers {
     try {
       return FailureNotices.tell(question, why);
     } catch (ClientException e) {
-      log.debug("Message {} is delivered again", question.id(), e);
+      log.debug("Message {} will be redelivered", question.id(), e);
       return false;
     }
   }
 
-  /** A commit that failed, or a connection that broke, may have changed the database. */
+  /**
+   * Returns whether the transaction was certainly rolled back. After a failed commit or a broken connection, the database may have changed.
+   */
   static boolean isRolledBack(Exception why) {
     return Causes.of(why).noneMatch(Answers::leavesOpen);
   }
@@ -65,7 +65,7 @@ final class Answers {
     if (cause instanceof TransactionException) {
       return !(cause instanceof UnexpectedRollbackException);
     }
-    // Class 08: the connection. 57P: the server of a PostgreSQL ended.
+    // SQLSTATE class 08 is a connection error; 57P is a PostgreSQL shutdown.
     return cause instanceof SQLException error
         && String.valueOf(error.getSQLState()).matches("08.*|57P.*");
   }

@@ -9,12 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How often a message is delivered on which a listener fails.
- *
- * @param most the first delivery included; {@link #ENDLESS} if there is no end
- * @param pauses between them, the last one for all later ones; empty for the usual ones
- * @param notRetried failures after which there is no other delivery
- * @param ofDeadLetters whether messages come with the attempts of another listener counted
+ * The retry policy for messages on which a listener fails.
+ * @param most the maximum number of deliveries, including the first; {@link #ENDLESS} for no limit
+ * @param pauses the delays between deliveries, of which the last applies to all later ones; empty for the defaults
+ * @param notRetried the exception types that are not retried
+ * @param ofDeadLetters whether the delivery count of messages includes the attempts of another listener
  */
 record Attempts(
     int most,
@@ -24,38 +23,49 @@ record Attempts(
 
   static final int ENDLESS = Integer.MAX_VALUE;
 
-  /** All later messages of the queue wait as well. */
+  /**
+   * The delay is capped because all later messages of the queue wait too.
+   */
   static final Duration LONGEST_ORDERED_PAUSE = Duration.ofSeconds(30);
 
-  /** A pause of a message without order is at least as long. */
+  /**
+   * The minimum delay before an unordered message is redelivered.
+   */
   static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
 
-  /** The attempts after which the server made a copy: {@code number:time}, with blanks between. */
+  /**
+   * The property that lists the attempts after which the server stored a retry copy, as space-separated {@code number:time} entries.
+   */
   private static final String HISTORY = "EMQ_FAILED_ATTEMPTS";
 
   Attempts(int most, List<Duration> pauses, List<Class<? extends Throwable>> notRetried) {
     this(most, pauses, notRetried, false);
   }
 
-  /** With the usual pauses, which the server would choose by the count of both listeners. */
+  /**
+   * Returns the policy of a dead-letter listener. It sets the default delays explicitly, because the server would choose them by the combined count of both listeners.
+   */
   static Attempts forDeadLetters(int most) {
     return new Attempts(most, DelayLevels.usualPauses(), List.of(), true);
   }
 
-  /** At this delivery a failure makes a dead letter, as the server counts deliveries. */
+  /**
+   * Returns the delivery, by the server's count, at which a failure makes the message a dead letter.
+   */
   int limit() {
     return ofDeadLetters ? ENDLESS : most;
   }
 
-  /** Which attempt of this listener a delivery is; the first one is 1. */
+  /**
+   * Returns the number of this listener's attempt for a delivery, starting at 1.
+   */
   int number(Received message) {
     int stored = Wire.stored(message).earlierAttempts();
     return message.attempt() - (ofDeadLetters ? stored - failuresSinceDeath(message, stored) : 0);
   }
 
   /**
-   * The attempt at which a message died is missing in its history: those behind the gap came later.
-   * If a server keeps no history, all attempts count, so that they end.
+   * The attempt at which a message became a dead letter is missing from its history, so the entries after the gap are this listener's. If the server keeps no history, all attempts count, so that the retries end.
    */
   private static int failuresSinceDeath(Received letter, int all) {
     if (!letter.topic().equals(letter.property(Properties.RETRY_TOPIC).orElse(""))) {
@@ -69,18 +79,24 @@ record Attempts(
     return since == 0 ? all : since;
   }
 
-  /** For a log: which attempt of how many. */
+  /**
+   * Formats the attempt and the maximum for a log line.
+   */
   String describe(int attempt) {
     return attempt + (most == ENDLESS ? "" : " of " + most);
   }
 
-  /** Whether another delivery may end better. */
+  /**
+   * Returns whether a redelivery may succeed after this failure.
+   */
   boolean areWorthwhile(Throwable failure) {
     return Causes.of(failure)
         .noneMatch(cause -> notRetried.stream().anyMatch(type -> type.isInstance(cause)));
   }
 
-  /** When the message is to come again; empty for the usual pauses. */
+  /**
+   * Returns the delay before the next delivery; empty for the default delays.
+   */
   Optional<Duration> pauseAfter(int attempt, boolean ordered) {
     if (pauses.isEmpty()) {
       return Optional.empty();

@@ -20,7 +20,9 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The application's own database, whose transactions messages belong to. Thread-safe. */
+/**
+ * The application's own database, in whose transactions messages take part. Thread-safe.
+ */
 public final class BusinessDatabase {
 
   private static final Logger log = LoggerFactory.getLogger(BusinessDatabase.class);
@@ -35,19 +37,20 @@ public final class BusinessDatabase {
     return source;
   }
 
-  /** Something to do on a connection. */
+  /**
+   * An action on a connection.
+   */
   @FunctionalInterface
   interface OnConnection<T> {
     T apply(Connection connection) throws SQLException;
   }
 
   /**
-   * Does something within the transaction that is going on.
-   *
-   * @throws IllegalStateException if that is not a transaction of this database
+   * Runs an action within the current transaction.
+   * @throws IllegalStateException if the transaction is not one of this database
    */
   <T> T inTransaction(OnConnection<T> action) throws SQLException {
-    // Looked at before a connection is asked for, which Spring binds as well.
+    // Read before a connection is requested, because Spring binds that connection too.
     @Nullable Object bound = TransactionSynchronizationManager.getResource(target(source));
     boolean own =
         CurrentTransaction.find().map(it -> it.commits(bound)).orElseGet(() -> bound != null);
@@ -72,7 +75,9 @@ public final class BusinessDatabase {
             + " the transaction");
   }
 
-  /** What managers bind: they look through proxies that know of transactions themselves. */
+  /**
+   * Returns the data source that transaction managers bind, which is the target behind any transaction-aware proxy.
+   */
   static DataSource target(DataSource source) {
     DataSource target = source;
     while (target instanceof TransactionAwareDataSourceProxy proxy
@@ -82,7 +87,9 @@ public final class BusinessDatabase {
     return target;
   }
 
-  /** Does something in a transaction of its own, which is rolled back. */
+  /**
+   * Runs an action in a new transaction that is always rolled back.
+   */
   void inVain(Runnable action) {
     TransactionTemplate transaction =
         new TransactionTemplate(new DataSourceTransactionManager(source));
@@ -93,7 +100,9 @@ public final class BusinessDatabase {
     });
   }
 
-  /** Whether it is a part of this process or a file of it, as in development: H2, HSQLDB, Derby. */
+  /**
+   * Returns whether the database is embedded in this process, as is common in development: H2, HSQLDB or Derby.
+   */
   public boolean isEmbedded() throws SQLException {
     try (Connection connection = source.getConnection()) {
       String url = connection.getMetaData().getURL();
@@ -102,7 +111,9 @@ public final class BusinessDatabase {
     }
   }
 
-  /** Whether {@code escrowmq_send} is there. */
+  /**
+   * Returns whether the function {@code escrowmq_send} exists.
+   */
   boolean canEnqueue() throws SQLException {
     try (Connection connection = source.getConnection()) {
       if (!product(connection).startsWith("PostgreSQL")) {
@@ -117,7 +128,9 @@ public final class BusinessDatabase {
     }
   }
 
-  /** The table behind {@code escrowmq_send}, if rows may be written without the function. */
+  /**
+   * Returns the table behind {@code escrowmq_send}, if rows may be inserted without the function.
+   */
   Optional<IntakeTable> intake() throws SQLException {
     if (!canEnqueue()) {
       return Optional.empty();
@@ -127,15 +140,16 @@ public final class BusinessDatabase {
     }
   }
 
-  /** Whether a table is there that this application may read. */
+  /**
+   * Returns whether the table exists and this application can read it.
+   */
   boolean hasTable(String name) throws SQLException {
     return answers("select 1 from " + name + " where 1 = 0");
   }
 
   /**
-   * Creates the tables of journal and inbox where they are missing.
-   *
-   * @throws SQLException if the database refuses
+   * Creates the journal and inbox tables if they are missing.
+   * @throws SQLException if the database rejects the statements
    */
   public void createTables() throws SQLException {
     create("escrow_tx", product -> Journal.ddl());
@@ -154,7 +168,8 @@ public final class BusinessDatabase {
       run(scriptForProduct.apply(product));
       log.info("Created the table {}", table);
     } catch (SQLException e) {
-      // Another instance, or another application with this database, may have started just now.
+      // Another instance, or another application on this database, may have created the table
+      // concurrently.
       if (!hasTable(table)) {
         throw e;
       }
@@ -191,7 +206,9 @@ public final class BusinessDatabase {
     return connection.getMetaData().getDatabaseProductName();
   }
 
-  /** There is no such table: PostgreSQL says 42P01, the others 42S02, H2 also 42S03 and 42S04. */
+  /**
+   * Returns whether the table does not exist. PostgreSQL reports 42P01, the others 42S02, and H2 also 42S03 and 42S04.
+   */
   private static boolean isMissing(SQLException e) {
     String state = String.valueOf(e.getSQLState());
     return state.equals("42P01") || state.startsWith("42S0");

@@ -4,15 +4,21 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through what an exception has behind it. */
+/**
+ * Iterates over the causes of an exception.
+ */
 final class Causes {
 
-  /** Causes may go round in a circle. */
+  /**
+   * A limit is needed because causes may form a cycle.
+   */
   private static final int MOST = 100;
 
   private Causes() {}
 
-  /** The exception itself and its causes. */
+  /**
+   * Returns the exception and its causes.
+   */
   static Stream<Throwable> of(Throwable failure) {
     return Stream.<@Nullable Throwable>iterate(
             failure, cause -> cause != null, cause -> cause == null ? null : cause.getCause())

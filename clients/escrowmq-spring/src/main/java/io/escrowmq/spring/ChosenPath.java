@@ -7,7 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.TransactionException;
 
-/** Looks at the database once, when it is needed, and goes the way that was found. Thread-safe. */
+/**
+ * Inspects the database once, on first use, and delegates to the commit path that it supports. Thread-safe.
+ */
 final class ChosenPath implements CommitPath {
 
   private static final Logger log = LoggerFactory.getLogger(ChosenPath.class);
@@ -15,7 +17,9 @@ final class ChosenPath implements CommitPath {
   private final Choice choice;
   private @Nullable CommitPath path;
 
-  /** How to choose. */
+  /**
+   * Selects the commit path.
+   */
   @FunctionalInterface
   interface Choice {
     CommitPath make() throws SQLException;
@@ -44,11 +48,13 @@ final class ChosenPath implements CommitPath {
     try {
       return chosen();
     } catch (SQLException e) {
-      throw new SendFailedException("the database does not say what it has: " + e.getMessage(), e);
+      throw new SendFailedException("the database cannot be inspected: " + e.getMessage(), e);
     }
   }
 
-  /** An application starts although its database is away, or lacks what only some of it needs. */
+  /**
+   * The application starts even if its database is unavailable, or lacks tables that only some features need.
+   */
   @Override
   public void resume() {
     try {

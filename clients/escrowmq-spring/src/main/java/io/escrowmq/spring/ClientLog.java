@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * Where the official client writes its log, if the application has one. Left alone it takes files
- * under the user's home: it brings a logging library of its own, which reads its configuration
- * once.
+ * Redirects the log of the official client, if the application uses that client. By default the client writes files under the user's home directory, with its own logging library, which reads its configuration only once.
  */
 public final class ClientLog {
 
@@ -17,16 +15,16 @@ public final class ClientLog {
   private ClientLog() {}
 
   /**
-   * Has it write to SLF4J, under {@code org.apache.rocketmq}, unless the application has told it
-   * something else. To be called before the first class of the client is loaded.
-   *
-   * @return false if the application has
+   * Redirects the log to SLF4J, under {@code org.apache.rocketmq}, unless the application has configured the client's logging itself. Call before the first class of the client is loaded.
+   * @return false if the application has its own configuration
    */
   public static boolean useSlf4j() {
     return useSlf4j(System.getProperties(), ClientLog.class.getClassLoader());
   }
 
-  /** The same with the system's properties, and with where files of an application are found. */
+  /**
+   * Redirects the log, using the given system properties and the class loader for the application's files.
+   */
   static boolean useSlf4j(Properties system, ClassLoader files) {
     String ours = ClientLog.class.getPackageName().replace('.', '/') + "/client-log.xml";
     if (ours.equals(system.getProperty(CONFIGURATION))) {

@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Passes on what the official client logs, see {@link ClientLog}. Its logging library makes it by
- * name, and asks it first, so that the application's own levels decide.
+ * Forwards the official client's log events to SLF4J; see {@link ClientLog}. The client's logging library instantiates this filter by name and consults it first, so the application's log levels apply.
  */
 public final class ClientLogFilter extends TurboFilter {
 
@@ -35,12 +34,12 @@ public final class ClientLogFilter extends TurboFilter {
       @Nullable String text,
       Object @Nullable [] values,
       @Nullable Throwable failure) {
-    // Some of its loggers are not called after classes: RocketmqRemoting.
+    // Some of the client's loggers are not named after classes, for example RocketmqRemoting.
     String name = logger.getName();
     org.slf4j.Logger own = LoggerFactory.getLogger(name.contains(".") ? name : PARENT + name);
     org.slf4j.event.Level same = org.slf4j.event.Level.valueOf(level.toString());
     if (text == null) {
-      // Only the question whether something would be logged.
+      // This call only checks whether the level is enabled.
       return own.isEnabledForLevel(same) ? FilterReply.ACCEPT : FilterReply.DENY;
     }
     Object[] present = values == null ? NONE : values;
@@ -48,7 +47,8 @@ public final class ClientLogFilter extends TurboFilter {
     if (saysThatATopicIsAbsent(text, cause)) {
       own.atDebug().setCause(failure).log(text, present);
     } else if (cause != null && saysThatNoServerAnswers(cause) && !own.isDebugEnabled()) {
-      // It comes again for each queue every few seconds while no server answers.
+      // Omits the stack trace, because the error repeats for each queue every few seconds while no
+      // server is reachable.
       String line = MessageFormatter.basicArrayFormat(text, present);
       own.atLevel(same).log("{}: {}", line, cause.getMessage());
     } else {
@@ -57,20 +57,26 @@ public final class ClientLogFilter extends TurboFilter {
     return FilterReply.DENY;
   }
 
-  /** When it asks where a topic is, the client wraps the failure. */
+  /**
+   * The client wraps the failure when it looks up a topic route.
+   */
   private static boolean saysThatNoServerAnswers(Throwable failure) {
     return failure instanceof RemotingException
         || (failure instanceof IllegalStateException
             && failure.getCause() instanceof RemotingException);
   }
 
-  /** The client often names it as the last value. */
+  /**
+   * The client often passes the exception as the last argument.
+   */
   private static @Nullable Throwable cause(Object[] values, @Nullable Throwable failure) {
     boolean isLast = values.length > 0 && values[values.length - 1] instanceof Throwable;
     return failure == null && isLast ? (Throwable) values[values.length - 1] : failure;
   }
 
-  /** Usual before the first message. Who sends to such a topic gets an exception. */
+  /**
+   * A missing topic is normal before the first message, and a send to such a topic throws an exception anyway.
+   */
   private static boolean saysThatATopicIsAbsent(String text, @Nullable Throwable failure) {
     return ABSENT_TOPIC.contains(text)
         || (failure instanceof MQClientException refusal

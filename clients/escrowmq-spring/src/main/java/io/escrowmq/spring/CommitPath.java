@@ -2,41 +2,51 @@ package io.escrowmq.spring;
 
 import java.util.List;
 
-/** How messages become a part of a transaction. */
+/**
+ * A strategy for making messages part of a database transaction.
+ */
 interface CommitPath {
 
   /**
-   * Called within the transaction, right before it commits.
-   *
-   * @return what is left to do after it
-   * @throws SendFailedException if the messages cannot be a part of it; it rolls back then
+   * Holds the messages. Called within the transaction, just before the commit.
+   * @return the actions to run after the transaction
+   * @throws SendFailedException if the messages cannot join the transaction, which then rolls back
    */
   Held hold(List<MessageDraft> messages);
 
-  /** Whether the database gives messages their ids, when they are held. */
+  /**
+   * Returns whether the database assigns message ids when the messages are held.
+   */
   default boolean givesIds() {
     return false;
   }
 
   /**
-   * As {@link #hold}, where {@link #givesIds}: nothing is left to do after the transaction then.
-   *
+   * Like {@link #hold}, for a path where {@link #givesIds} is true; no action is needed after the transaction.
    * @return the id of the message
    */
   default String holdForId(MessageDraft message) {
-    throw new IllegalStateException("messages come with their ids here");
+    throw new IllegalStateException("this commit path does not assign message ids");
   }
 
-  /** Connects if transactions of this application may be open that nobody else answers for. */
+  /**
+   * Connects if this application may have undecided transactions whose check-backs no other instance answers.
+   */
   default void resume() {}
 
-  /** Connects ahead of the first message. If that fails, the first message does it. */
+  /**
+   * Connects ahead of the first message. If that fails, the first message connects.
+   */
   default void connect() {}
 
-  /** Messages that wait for the outcome. Neither method throws. */
+  /**
+   * Messages that wait for the outcome of the transaction. Neither method throws.
+   */
   interface Held {
 
-    /** Nothing is left to do. */
+    /**
+     * Needs no action.
+     */
     Held NOTHING =
         new Held() {
           @Override
@@ -46,7 +56,9 @@ interface CommitPath {
           public void rolledBack() {}
         };
 
-    /** Several that end together. */
+    /**
+     * Combines several parts that share one outcome.
+     */
     static Held all(List<Held> parts) {
       return new Held() {
         @Override
@@ -61,10 +73,14 @@ interface CommitPath {
       };
     }
 
-    /** The transaction committed. */
+    /**
+     * Called after the transaction has committed.
+     */
     void committed();
 
-    /** It did not. */
+    /**
+     * Called after the transaction has rolled back.
+     */
     void rolledBack();
   }
 }

@@ -8,8 +8,7 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * A method that makes what a {@link SagaStep} has reserved final, when all steps of the saga are
- * done. It is called as an {@link Undo} is.
+ * Marks a method that finalizes the reservation of a {@link SagaStep} once all steps of the saga have completed. It is called in the same way as an {@link Undo} method.
  */
 @Documented
 @Reflective(ListenerHints.class)

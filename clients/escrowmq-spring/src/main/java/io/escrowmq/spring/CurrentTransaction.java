@@ -10,8 +10,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * What the manager of the transaction that this thread is in told about it, see {@link
- * WatchedTransactions}. Suspended and resumed with it. Used by its thread.
+ * The state of the current thread's transaction, as reported by its transaction manager; see {@link WatchedTransactions}. It is suspended and resumed with the transaction. Confined to the transaction's thread.
  */
 final class CurrentTransaction implements TransactionSynchronization {
 
@@ -22,23 +21,26 @@ final class CurrentTransaction implements TransactionSynchronization {
 
   private enum Phase {
     OPEN,
-    /** All callbacks before the commit are done; JPA may still write rows, and call listeners. */
+    /**
+     * All before-commit callbacks have run; JPA may still flush rows and call entity listeners.
+     */
     COMMITTING,
     OVER
   }
 
   /**
-   * A transaction that has just begun.
-   *
-   * @param resources what its manager bound to the thread, by identity
-   * @param global whether databases join it by themselves (JTA)
+   * Creates the state of a transaction that has just begun.
+   * @param resources the resources that its manager bound to the thread, compared by identity
+   * @param global whether databases enlist in the transaction automatically (JTA)
    */
   CurrentTransaction(Set<Object> resources, boolean global) {
     this.resources = resources;
     this.global = global;
   }
 
-  /** Empty if there is none, or if its manager is not watched. */
+  /**
+   * Returns the current transaction; empty if there is none, or if its manager is not watched.
+   */
   static Optional<CurrentTransaction> find() {
     return TransactionSynchronizationManager.isSynchronizationActive()
         ? TransactionSynchronizationManager.getSynchronizations().stream()
@@ -48,33 +50,45 @@ final class CurrentTransaction implements TransactionSynchronization {
         : Optional.empty();
   }
 
-  /** Whether the commit is one of that resource, as it is bound to the thread. */
+  /**
+   * Returns whether the transaction commits the given thread-bound resource.
+   */
   boolean commits(@Nullable Object resource) {
     return global || (resource != null && resources.contains(resource));
   }
 
-  /** Whether the commit is under way: what belongs to the transaction has to be in it now. */
+  /**
+   * Returns whether the commit is in progress, so that new messages must be held immediately.
+   */
   boolean isCommitting() {
     return phase == Phase.COMMITTING;
   }
 
-  /** Whether nothing can belong to the transaction any more. */
+  /**
+   * Returns whether the transaction has completed, so that nothing can join it any more.
+   */
   boolean isOver() {
     return phase == Phase.OVER;
   }
 
-  /** Has something done at the last moment at which a failure still rolls back. */
+  /**
+   * Registers an action for the last moment at which a failure still causes a rollback.
+   */
   void beforeEnd(Runnable lastCall) {
     lastCalls.add(lastCall);
   }
 
-  /** The manager commits next. What is thrown here rolls back. */
+  /**
+   * Called just before the manager commits. An exception thrown here causes a rollback.
+   */
   void committing() {
     phase = Phase.COMMITTING;
     lastCalls.forEach(Runnable::run);
   }
 
-  /** Before the other callbacks, whose messages come too late for the transaction. */
+  /**
+   * Runs before the other callbacks, whose messages are then known to be too late for the transaction.
+   */
   @Override
   public int getOrder() {
     return Ordered.HIGHEST_PRECEDENCE;

@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the server how transactions ended. The thread of a transaction waits for that, but not
- * long: the server asks if it hears nothing. Thread-safe.
+ * Reports the outcome of transactions to the server. The transaction's thread waits only briefly for a commit to be confirmed, because the server sends a check-back if no decision arrives. Thread-safe.
  */
 final class Decisions {
 
@@ -35,7 +34,9 @@ final class Decisions {
 
   private record Told(String key, long sinceNanos, Future<?> answer) {}
 
-  /** Removes what the journal has about transactions that nobody will ask about. */
+  /**
+   * Deletes the journal rows of transactions for which no check-back can arrive any more.
+   */
   @FunctionalInterface
   interface Cleaner {
     void forget(List<String> keys) throws SQLException;
@@ -45,7 +46,9 @@ final class Decisions {
     this.cleaner = cleaner;
   }
 
-  /** Cleans now and then, as long as the client runs. */
+  /**
+   * Cleans the journal periodically, as long as the client runs.
+   */
   void keepClean(Wire client) {
     client.later(
         CLEANING,
@@ -61,7 +64,9 @@ final class Decisions {
                 }));
   }
 
-  /** What to do when the transaction has ended. The client logs decisions that fail. */
+  /**
+   * Returns the actions that send the decision once the transaction has ended. The client logs decisions that fail.
+   */
   CommitPath.Held about(Transaction transaction) {
     return new CommitPath.Held() {
       @Override
@@ -74,7 +79,7 @@ final class Decisions {
                 succeeds(answer, PATIENCE_MS) ? HEARD : answer));
         if (!answer.isDone()) {
           log.info(
-              "The messages of transaction {} become visible when the server answers or asks",
+              "The messages of transaction {} become visible when the server confirms the" + " commit or checks back",
               transaction.key());
         }
       }
@@ -98,7 +103,9 @@ final class Decisions {
     }
   }
 
-  /** Rows may go when the server has confirmed, and no question can be on its way any more. */
+  /**
+   * A row may be deleted once the server has confirmed the commit and no check-back can still be in flight.
+   */
   private void clean(long nowNanos) {
     List<String> keys = new ArrayList<>();
     for (Told first = told.peek();
@@ -122,7 +129,7 @@ final class Decisions {
     try {
       cleaner.forget(keys);
     } catch (SQLException e) {
-      log.warn("{} rows of the journal escrow_tx are no longer needed and stay", keys.size(), e);
+      log.warn("{} obsolete rows of the journal escrow_tx could not be deleted", keys.size(), e);
     }
   }
 }

@@ -13,9 +13,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.messaging.converter.MessageConversionException;
 
 /**
- * Has a listener's method called, and decides what becomes of messages on which it fails.
- * Thread-safe.
- *
+ * Invokes a listener method, and decides the next step for messages on which the method fails. Thread-safe.
  * @param database empty if effects may happen more than once
  */
 record Deliveries(
@@ -27,12 +25,11 @@ record Deliveries(
   private static final Logger log = LoggerFactory.getLogger(Deliveries.class);
 
   /**
-   * What is around a listener.
-   *
-   * @param observations hear of each delivery
-   * @param template converts answers
-   * @param interceptors stand around each call, the first one outside
-   * @param errors decides what becomes of messages on which the method fails
+   * The components around a listener.
+   * @param observations record each delivery
+   * @param template converts replies
+   * @param interceptors wrap each call, the first one outermost
+   * @param errors decides the next step for messages on which the method fails
    */
   record Surroundings(
       MessageObservations observations,
@@ -40,7 +37,9 @@ record Deliveries(
       List<ReceiveInterceptor> interceptors,
       ReceiveErrorHandler errors) {}
 
-  /** Works on messages; passes on what the application throws. */
+  /**
+   * Processes messages, and rethrows any exception of the application.
+   */
   void call(List<Received> received) throws Exception {
     List<IncomingMessage> messages = received.stream().map(IncomingMessage::new).toList();
     IncomingMessage first = messages.get(0);
@@ -65,16 +64,20 @@ record Deliveries(
         : method.call(messages);
   }
 
-  /** What the method did is done, so that a lost answer must not have it done again. */
+  /**
+   * The method's effects are complete, so a lost reply must not cause a redelivery.
+   */
   private void reply(Received message, Object answer) {
     try {
       Answers.reply(message, surroundings.template().get().converted(answer));
     } catch (SendFailedException | MessageConversionException e) {
-      log.warn("{} has an answer that does not reach who asked", method, e);
+      log.warn("The reply of {} did not reach the requester", method, e);
     }
   }
 
-  /** What becomes of a message on which {@link #call} has failed. */
+  /**
+   * Returns the verdict for a message on which {@link #call} has failed.
+   */
   Verdict failed(Received message, Throwable thrown) {
     Exception failure = thrown instanceof Exception known ? known : new ExecutionException(thrown);
     Attempts attempts = subscription.attempts();

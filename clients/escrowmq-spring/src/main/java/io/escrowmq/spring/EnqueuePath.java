@@ -11,18 +11,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A row for each message in the transaction itself, see {@code docs/enqueue.md}.
- *
- * @param table where rows may be written without the function
+ * Inserts one row per message in the transaction itself; see {@code docs/enqueue.md}.
+ * @param table present if rows may be inserted without the function
  */
 record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) implements CommitPath {
 
-  /** Topic, body, keys, tag, names and values of headers, ordering key, delivery time. */
+  /**
+   * The parameters are the topic, body, keys, tag, header names, header values, ordering key and delivery time.
+   */
   private static final String SEND =
       "select escrowmq_send(?, ?, message_keys => ?, tags => ?, properties => jsonb_object(?, ?),"
           + " ordering_key => ?, deliver_at => ?)";
 
-  /** The rows share the fate of the transaction: nothing is left to do after it. */
+  /**
+   * The rows commit or roll back with the transaction, so no action is needed afterwards.
+   */
   @Override
   public Held hold(List<MessageDraft> messages) {
     return write(
@@ -67,7 +70,9 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) imple
     }
   }
 
-  /** By the function, which says what is wrong with a message. */
+  /**
+   * Inserts a message through the function, which validates it.
+   */
   private static String send(Connection connection, MessageDraft message) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(SEND)) {
       statement.setString(1, message.topic());
@@ -89,8 +94,7 @@ record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table) imple
   }
 
   /**
-   * Names and values. None are null: an empty object would have the function look at it, which
-   * takes its time.
+   * Binds the header names and values. Without headers both are null, because the function would spend time inspecting an empty object.
    */
   static void setHeaders(PreparedStatement statement, int at, Map<String, String> headers)
       throws SQLException {

@@ -8,12 +8,7 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * A method that receives what a listener has given up: the messages as they were, with the same
- * parameters as a method with {@link EscrowListener}. They stay among the group's dead letters,
- * where operators can send them again.
- *
- * <p>The method has the group {@code GROUP-dead-letters}. If it fails, it has 16 attempts of its
- * own, with the usual pauses; then the message becomes a dead letter of that group.
+ * Marks a method that receives the dead letters of a listener: the original messages, with the same parameters as an {@link EscrowListener} method. The messages remain among the group's dead letters, from where operators can resend them. <p>The method consumes as the group {@code GROUP-dead-letters}. If it fails, it has 16 attempts of its own, with the default delays; the message then becomes a dead letter of that group.
  */
 @Documented
 @Reflective(ListenerHints.class)
@@ -21,9 +16,13 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Target(ElementType.METHOD)
 public @interface EscrowDeadLetters {
 
-  /** The listener's group. May have placeholders. */
+  /**
+   * The group of the listener. May contain placeholders.
+   */
   String of();
 
-  /** As {@link EscrowListener#once}. */
+  /**
+   * See {@link EscrowListener#once}.
+   */
   boolean once() default true;
 }

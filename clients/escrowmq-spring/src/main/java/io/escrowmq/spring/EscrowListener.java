@@ -8,16 +8,7 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * A method that receives messages. Its first parameter is the payload: {@code byte[]}, {@code
- * String}, or what the application's JSON mapper reads. Others may be an {@link IncomingMessage},
- * {@code @Header} and what else {@code org.springframework.messaging} knows. If the method throws,
- * the message is delivered again, later each time, and ends as a dead letter ({@link
- * EscrowDeadLetters}). What it returns answers {@link OutgoingMessage#request}.
- *
- * <p>In an application with a database the method runs in a transaction, and what it does there
- * happens once, however often the message is delivered.
- *
- * <p>Texts may have placeholders: {@code "${billing.topic}"}.
+ * Marks a method that receives messages. The first parameter is the payload: {@code byte[]}, {@code String}, or any type that the application's JSON mapper can read. Further parameters may be an {@link IncomingMessage}, a {@code @Header}, or anything else that {@code org.springframework.messaging} supports. If the method throws, the message is redelivered with increasing delays, and finally becomes a dead letter ({@link EscrowDeadLetters}). The return value is the reply to {@link OutgoingMessage#request}. <p>In an application with a database, the method runs in a transaction, and its effects in that database happen exactly once, however often the message is delivered. <p>String attributes may contain placeholders: {@code "${billing.topic}"}.
  */
 @Documented
 @Reflective(ListenerHints.class)
@@ -25,81 +16,93 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Target(ElementType.METHOD)
 public @interface EscrowListener {
 
-  /** Of {@link #attempts}: nobody named a number. */
+  /**
+   * The value of {@link #attempts} that selects the default.
+   */
   int DEFAULT_ATTEMPTS = -1;
 
-  /** Of {@link #concurrency}: nobody named a number. */
+  /**
+   * The value of {@link #concurrency} that selects the default.
+   */
   int DEFAULT_CONCURRENCY = -1;
 
-  /** Where messages come from; several topics with commas between them. */
+  /**
+   * The topic, or several topics separated by commas.
+   */
   String topic();
 
   /**
-   * The consumer group: each message goes to one of its members. Different listeners have different
-   * groups.
+   * The consumer group; each message goes to one of its members. Each listener needs its own group.
    */
   String group();
 
-  /** Tags with {@code ||} between them, or all. */
+  /**
+   * The tags to receive, separated by {@code ||}. Default: all.
+   */
   String tags() default "*";
 
-  /** Instead of tags, a condition on headers: {@code "amount > 100 and region = 'EU'"}. */
+  /**
+   * A filter on headers, as an alternative to tags: {@code "amount > 100 and region = 'EU'"}.
+   */
   String sql() default "";
 
   /**
-   * Whether the effects in the database happen once; false for at least once. True needs the table
-   * {@code escrow_inbox}, and counts only if the application has a database.
+   * Whether the effects in the database happen exactly once; false for at least once. True requires the table {@code escrow_inbox}, and applies only if the application has a database.
    */
   boolean once() default true;
 
-  /** Receives messages of one ordering key one after the other, in the order of their sending. */
+  /**
+   * Whether messages with the same ordering key are received one at a time, in send order.
+   */
   boolean ordered() default false;
 
   /**
-   * Every running instance receives each message that is sent while it runs. There is no inbox
-   * then, and a message on which the method fails does not come again.
+   * Whether every running instance receives each message that is sent while it runs. No inbox is used, and a message on which the method fails is not redelivered.
    */
   boolean broadcast() default false;
 
   /**
-   * Most messages in one call: the payload is a {@code List} if this is more than 1, of payloads or
-   * of {@code Message<payload>}. All of them are one transaction. If it fails, each gets one of its
-   * own, so that a message that cannot be worked on stops no other.
+   * The maximum number of messages per call. Above 1, the payload is a {@code List} of payloads or of {@code Message<payload>}. The whole batch is one transaction. If it fails, each message is retried in its own transaction, so that a poison message does not block the others.
    */
   int batch() default 1;
 
-  /** How many calls there are at once in this process. Default: 8. */
+  /**
+   * The number of concurrent calls in this process. Default: 8.
+   */
   int concurrency() default DEFAULT_CONCURRENCY;
 
-  /** The same as a text with placeholders. */
+  /**
+   * The concurrency as a string, which may contain placeholders.
+   */
   String concurrencyString() default "";
 
   /**
-   * Deliveries before a message becomes a dead letter, at least 1. Default: 16; an ordered listener
-   * never gives up, because later messages of the ordering key would overtake the lost one.
+   * The number of deliveries before a message becomes a dead letter, at least 1. Default: 16, or unlimited for an ordered listener, because later messages with the same ordering key would overtake the failed one.
    */
   int attempts() default DEFAULT_ATTEMPTS;
 
-  /** The same as a text with placeholders. */
+  /**
+   * The attempts as a string, which may contain placeholders.
+   */
   String attemptsString() default "";
 
   /**
-   * How long after one another a message is delivered again: {@code "1s, 30s, 5m"}; the last pause
-   * is also that of all later deliveries. Default: 10 s at first, later more; 1 s if ordered.
+   * The delays between deliveries: {@code "1s, 30s, 5m"}. The last delay also applies to all later deliveries. Default: 10 s at first, then increasing; 1 s if ordered.
    */
   String backOff() default "";
 
   /**
-   * Failures after which a message is a dead letter at once; also if they are a cause of others.
+   * The exception types that make a message a dead letter immediately, also when they are the cause of another exception.
    */
   Class<? extends Throwable>[] notRetried() default {};
 
   /**
-   * Name of the bean that decides what becomes of a message on which the method failed. Default:
-   * the only {@link ReceiveErrorHandler} that there is, if any.
+   * The name of the bean that decides the next step for a message on which the method failed. Default: the only {@link ReceiveErrorHandler} bean, if there is one.
    */
   String errorHandler() default "";
 
-  /** "false" if it receives nothing before {@link EscrowListeners#resume} is called. */
+  /**
+   * Set to "false" to receive nothing until {@link EscrowListeners#resume} is called.
+   */
   String autoStartup() default "";
 }

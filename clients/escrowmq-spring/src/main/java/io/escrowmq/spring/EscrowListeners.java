@@ -35,8 +35,7 @@ import org.springframework.messaging.handler.annotation.support.MessageHandlerMe
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds methods with {@link EscrowListener} in all beans, and has them receive messages while the
- * application runs: started last, stopped first.
+ * Finds the {@link EscrowListener} methods of all beans, and delivers messages to them while the application runs. It starts last and stops first.
  */
 public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAware, SmartLifecycle {
 
@@ -54,16 +53,22 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   private final Supplier<EscrowTemplate> template;
   private final List<ListenerFactory.Found> found = new CopyOnWriteArrayList<>();
 
-  /** By group. */
+  /**
+   * The containers by group.
+   */
   private final Map<String, ListenerContainer> running = new LinkedHashMap<>();
 
   private ListenerDefaults defaults = ListenerDefaults.NONE;
   private @Nullable ConfigurableBeanFactory beans;
 
-  /** Only if the application's outbox has none for these servers. */
+  /**
+   * Set only if the application's outbox has no client for these servers.
+   */
   private @Nullable SharedClient ownClient;
 
-  /** Asks for nothing before the first listener starts. */
+  /**
+   * Creates the registry. No dependency is resolved before the first listener starts.
+   */
   public EscrowListeners(
       ObjectProvider<ServerAddress> address,
       Supplier<MessageHandlerMethodFactory> methods,
@@ -72,10 +77,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   }
 
   /**
-   * The same for listeners that are seen in metrics and traces, and that answer.
-   *
-   * @param registry hears of each delivery
-   * @param template sends what methods return to who asked
+   * Creates the registry for listeners that appear in metrics and traces, and that can reply.
+   * @param registry records each delivery
+   * @param template sends the return values of methods to their requesters
    */
   public EscrowListeners(
       ObjectProvider<ServerAddress> address,
@@ -90,7 +94,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     this.template = template;
   }
 
-  /** What holds for listeners that say nothing else; to be called before they start. */
+  /**
+   * Sets the defaults for all listeners. Call before the listeners start.
+   */
   public synchronized void setDefaults(ListenerDefaults defaults) {
     this.defaults = defaults;
   }
@@ -132,7 +138,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
         : Set.of();
   }
 
-  /** Nobody asks for a bean that only receives: if it is lazy, it would never do so. */
+  /**
+   * No other bean depends on a bean that only receives, so a lazy one would never be created.
+   */
   private void makeLazyListeners(ConfigurableListableBeanFactory factory) {
     for (String name : factory.getBeanDefinitionNames()) {
       BeanDefinition definition = factory.getMergedBeanDefinition(name);
@@ -150,12 +158,13 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     if (beans instanceof ConfigurableListableBeanFactory factory) {
       makeLazyListeners(factory);
     }
-    // What is wrong with one of them is said before any waits for a server.
+    // Validates all listeners before any of them waits for a server.
     running.putAll(containers());
     databaseTrouble().ifPresent(log::error);
     try {
       running.values().forEach(ListenerContainer::start);
-      // One is enough to find out that no server answers: the application starts all the same.
+      // One listener is enough to detect that no server is reachable; the application starts
+      // anyway.
       for (ListenerContainer container : running.values()) {
         if (!container.awaitStart(START_PATIENCE)) {
           break;
@@ -167,7 +176,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     }
   }
 
-  /** Sends and listeners share their connections and threads. */
+  /**
+   * Sends and listeners share one client, with its connections and threads.
+   */
   private SharedClient client(BeanFactory factory) {
     ServerAddress servers = address.getObject();
     Outbox outbox = factory.getBeanProvider(Outbox.class).getIfUnique();
@@ -212,7 +223,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     return all;
   }
 
-  /** Waits without the lock: a listener that finishes its last message may pause another one. */
+  /**
+   * Waits without holding the lock, because a listener that is finishing its last message may pause another listener.
+   */
   @Override
   public void stop() {
     List<CompletableFuture<?>> ends = new ArrayList<>();
@@ -229,15 +242,15 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     }
   }
 
-  /** All listeners, as they are at the moment. */
+  /**
+   * Returns the current state of all listeners.
+   */
   public synchronized List<ListenerState> states() {
     return running.values().stream().map(ListenerContainer::state).toList();
   }
 
   /**
-   * Has a listener take no further messages in this process. What it works on is finished, and
-   * other instances of the application go on. Returns at once, so that a listener can call it.
-   *
+   * Stops a listener from receiving further messages in this process. Messages in progress are finished, and other instances of the application continue. Returns immediately, so a listener can call this method.
    * @throws IllegalArgumentException if no listener has the group
    */
   public void pause(String group) {
@@ -245,8 +258,7 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
   }
 
   /**
-   * Has a listener receive again, or for the first time if it does not do so from the start.
-   *
+   * Resumes a paused listener, or starts one that does not start automatically.
    * @throws IllegalArgumentException if no listener has the group
    */
   public void resume(String group) {
@@ -262,7 +274,9 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     return container;
   }
 
-  /** Why listeners receive nothing, or fail, one line each; empty if all is well. */
+  /**
+   * Returns the reasons why listeners receive nothing or fail, one line each; empty if all are healthy.
+   */
   public List<String> troubles() {
     return Stream.concat(databaseTrouble().stream(), receiving()).toList();
   }

@@ -8,9 +8,7 @@ import java.lang.annotation.Target;
 import org.springframework.beans.factory.annotation.Qualifier;
 
 /**
- * Marks a bean of type {@link org.springframework.messaging.converter.MessageConverter} that
- * converts payloads of messages, sent and received. It is asked before the converters for bytes,
- * texts and JSON, and says null to what is not its business. Headers that it adds are sent along.
+ * Marks a {@link org.springframework.messaging.converter.MessageConverter} bean that converts the payloads of sent and received messages. It is consulted before the converters for bytes, strings and JSON, and must return null for payloads that it does not handle. Headers that it adds are sent with the message.
  */
 @Documented
 @Qualifier

@@ -16,8 +16,8 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Runs an application's beans of type {@link Topology}, over the connections that it has anyway:
- * started last and stopped first, except for listeners. Thread-safe.
+ * Runs the application's {@link Topology} beans over its existing connections. It starts last and
+ * stops first, except for listeners. Thread-safe.
  *
  * <pre>{@code
  * long home = streams.of("page-counts").get(counts, "/home").orElse(0L);
@@ -28,18 +28,21 @@ public final class EscrowStreams implements SmartLifecycle {
   private final boolean autoStartup;
   private final Consumer<Streams.Builder> defaults;
 
-  /** By the names of their topologies. */
+  /**
+   * The running instances by topology name.
+   */
   private final Map<String, Streams> running = new ConcurrentSkipListMap<>();
 
-  /** Also those that have stopped: requests that are under way then may still read tables. */
+  /**
+   * Includes stopped instances, because requests in flight during shutdown may still read tables.
+   */
   private final Map<String, Streams> started = new ConcurrentSkipListMap<>();
 
   /**
-   * Asks for nothing before it starts.
-   *
-   * @param beans have an {@link Outbox}, and may have {@link StreamsCustomizer}s
+   * Creates the runner. No bean is resolved before it starts.
+   * @param beans must contain an {@link Outbox}, and may contain {@link StreamsCustomizer}s
    * @param autoStartup false if topologies run only after a call of {@link #start}
-   * @param defaults what holds for all topologies
+   * @param defaults the settings for all topologies
    */
   public EscrowStreams(
       ListableBeanFactory beans, boolean autoStartup, Consumer<Streams.Builder> defaults) {
@@ -49,24 +52,25 @@ public final class EscrowStreams implements SmartLifecycle {
   }
 
   /**
-   * The instance of a topology, to read its tables. It may be asked for and kept before the
-   * topology runs; its methods throw {@link IllegalStateException} until it does. Closing it does
-   * nothing: it ends with the application.
-   *
-   * @param application the name that {@link Topology#of} got
+   * Returns the instance of a topology, for reading its tables. It may be obtained and kept before the topology runs; until then its methods throw {@link IllegalStateException}. Closing it has no effect, because it stops with the application.
+   * @param application the name that was passed to {@link Topology#of}
    */
   public Streams of(String application) {
     return new Named(application);
   }
 
-  /** The tasks that this process has, by the names of the topologies that run. */
+  /**
+   * Returns the tasks of this process, by the name of their running topology.
+   */
   public Map<String, List<Task>> tasks() {
     Map<String, List<Task>> all = new TreeMap<>();
     running.forEach((name, streams) -> all.put(name, streams.tasks()));
     return all;
   }
 
-  /** What holds topologies up, and which tasks are parked, one line each; empty if all is well. */
+  /**
+   * Returns the problems that stall topologies, and the parked tasks, one line each; empty if all are healthy.
+   */
   public List<String> troubles() {
     return running.entrySet().stream()
         .flatMap(
@@ -88,9 +92,8 @@ public final class EscrowStreams implements SmartLifecycle {
   }
 
   /**
-   * Returns also if no server answers.
-   *
-   * @throws SetupException if a topology cannot run; then none does
+   * Starts all topologies. Returns even if no server is reachable.
+   * @throws SetupException if a topology cannot run, in which case none runs
    */
   @Override
   public synchronized void start() {
@@ -136,7 +139,7 @@ public final class EscrowStreams implements SmartLifecycle {
   }
 
   private Map<String, Topology> topologies() {
-    // Beans that are tables add steps: if they are lazy, they would do so too late.
+    // Table beans add steps to their topology, so lazy ones must be created first.
     Map<String, ?> unused = beans.getBeansOfType(Table.class, false, false);
     Map<String, Topology> byName = new TreeMap<>();
     for (Topology topology : beans.getBeansOfType(Topology.class, false, false).values()) {
@@ -150,7 +153,9 @@ public final class EscrowStreams implements SmartLifecycle {
     return byName;
   }
 
-  /** Waits for the last commits, and gives the tasks to the other instances. */
+  /**
+   * Waits for the last commits, and hands the tasks over to the other instances.
+   */
   @Override
   public synchronized void stop() {
     running.values().forEach(Streams::close);
@@ -162,7 +167,9 @@ public final class EscrowStreams implements SmartLifecycle {
     return !running.isEmpty();
   }
 
-  /** Just before listeners and steps of sagas, which may read tables. */
+  /**
+   * Starts just before listeners and saga steps, which may read tables.
+   */
   @Override
   public int getPhase() {
     return DEFAULT_PHASE - 1;
@@ -173,7 +180,9 @@ public final class EscrowStreams implements SmartLifecycle {
     return autoStartup;
   }
 
-  /** Whichever instance has the name at the moment. */
+  /**
+   * Delegates to the current instance with the name.
+   */
   private final class Named implements Streams {
     private final String application;
 

@@ -13,9 +13,9 @@ import org.springframework.messaging.converter.SmartMessageConverter;
 import org.springframework.messaging.support.GenericMessage;
 
 /**
- * Sends messages. Within a transaction a message belongs to it: it is visible exactly when the
- * transaction commits, whatever dies in between. Outside of one, a send returns when the message is
- * stored. Thread-safe.
+ * Sends messages. Within a transaction, a message is part of the transaction: it becomes visible if
+ * and only if the transaction commits, even if a process crashes in between. Outside a transaction, a
+ * send returns once the message is stored. Thread-safe.
  *
  * <pre>{@code
  * @Transactional
@@ -33,28 +33,25 @@ public class EscrowTemplate {
   private final List<SendInterceptor> interceptors;
 
   /**
-   * A template.
-   *
-   * @param outbox where messages go; shared by all templates of an application
-   * @param converter makes bytes of payloads
+   * Creates a template.
+   * @param outbox sends the messages; shared by all templates of an application
+   * @param converter converts payloads to bytes
    */
   public EscrowTemplate(Outbox outbox, MessageConverter converter) {
     this(outbox, converter, ObservationRegistry.NOOP);
   }
 
   /**
-   * A template whose sends are seen in metrics and traces.
-   *
-   * @param registry hears of each send
+   * Creates a template whose sends appear in metrics and traces.
+   * @param registry records each send
    */
   public EscrowTemplate(Outbox outbox, MessageConverter converter, ObservationRegistry registry) {
     this(outbox, converter, registry, List.of());
   }
 
   /**
-   * A template whose messages others see before they are sent.
-   *
-   * @param interceptors in the order in which they are called
+   * Creates a template with interceptors, which see each message before it is sent.
+   * @param interceptors called in list order
    */
   public EscrowTemplate(
       Outbox outbox,
@@ -68,28 +65,24 @@ public class EscrowTemplate {
   }
 
   /**
-   * Sends a payload: bytes and texts as they are, anything else as the converter writes it. Of a
-   * {@link org.springframework.messaging.Message} its payload is sent, and its headers.
-   *
-   * @throws SendFailedException if it is not known to be stored; within a transaction that happens
-   *     when it commits, and rolls it back
-   * @throws IllegalStateException in a transaction that is read-only, or that no message can belong
-   *     to
+   * Sends a payload. Bytes and strings are sent unchanged, and any other type through the converter. For a {@link org.springframework.messaging.Message}, its payload and headers are sent.
+   * @throws SendFailedException if the message is not known to be stored; within a transaction this is thrown at the commit, and causes a rollback
+   * @throws IllegalStateException in a transaction that is read-only, or that messages cannot join
    */
   public void send(String topic, Object payload) {
     to(topic).send(payload);
   }
 
   /**
-   * Sends as {@link #send(String, Object)} does, and tells by which id the message is known, and
-   * where it is. Where messages are enqueued in the commit, the database gives the id: then all
-   * that the transaction has sent so far is written now.
+   * Sends like {@link #send(String, Object)}, and returns the message's id and location. If messages are enqueued in the commit, the database assigns the id, so all messages of the transaction so far are written immediately.
    */
   public SendReceipt sendForReceipt(String topic, Object payload) {
     return to(topic).sendForReceipt(payload);
   }
 
-  /** Begins a message with more than a topic. */
+  /**
+   * Starts building a message with further attributes, such as keys or a tag.
+   */
   public OutgoingMessage to(String topic) {
     return new OutgoingMessage(this, topic);
   }
@@ -137,9 +130,8 @@ public class EscrowTemplate {
   }
 
   /**
-   * What a received message has in it.
-   *
-   * @param wanted of this type
+   * Converts the payload of a received message.
+   * @param wanted describes the target type
    */
   Object payload(org.springframework.messaging.Message<byte[]> message, MethodParameter wanted) {
     Class<?> type = wanted.getNestedParameterType();

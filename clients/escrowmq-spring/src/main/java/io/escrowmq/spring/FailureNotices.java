@@ -11,36 +11,49 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Failures of listeners on their way to who asked. They travel as answers do, and such may get lost
- * without a word. So the asker confirms a notice, by an answer of his own, before he believes it.
+ * Reports listener failures to requesters. A notice travels like a reply, and replies can be lost silently, so the requester confirms a notice with a reply of its own before acting on it.
  */
 final class FailureNotices {
 
-  /** Of a question: its asker understands notices. */
+  /**
+   * A request property: the requester supports notices.
+   */
   private static final String WELCOME = "ESCROW_FAILURES";
 
-  /** Of a notice: the class of the exception. */
+  /**
+   * A notice property: the class of the exception.
+   */
   private static final String FAILURE = "ESCROW_FAILURE";
 
-  /** Of a notice: the client that waits for its confirmation. */
+  /**
+   * A notice property: the client that waits for the confirmation.
+   */
   private static final String CONFIRM_TO = "ESCROW_CONFIRM_TO";
 
-  /** Of a notice: by what that client knows it. */
+  /**
+   * A notice property: that client's correlation id.
+   */
   private static final String CONFIRM_ID = "ESCROW_CONFIRM_ID";
 
-  /** Longer than the asker tries. */
+  /**
+   * Longer than the requester tries to send the confirmation.
+   */
   private static final Duration WAITING = Duration.ofSeconds(10);
 
   private static final long CLOCKS_DIFFER_MS = 60_000;
 
   private FailureNotices() {}
 
-  /** Has the question say that notices are understood. */
+  /**
+   * Marks a request as supporting notices.
+   */
   static Outgoing welcome(Outgoing question) {
     return question.property(WELCOME, "welcome");
   }
 
-  /** Whether somebody who understands a notice may still wait for an answer. */
+  /**
+   * Returns whether a requester that supports notices may still be waiting for the reply.
+   */
   static boolean areWelcome(Received question, Instant now) {
     String patience = question.property(Properties.PATIENCE).orElse("");
     return question.property(WELCOME).isPresent()
@@ -50,10 +63,9 @@ final class FailureNotices {
   }
 
   /**
-   * Tells who asked.
-   *
-   * @return whether he confirmed it
-   * @throws ClientException if the broker does not pass it on
+   * Sends the notice to the requester.
+   * @return whether the requester confirmed it
+   * @throws ClientException if the broker does not forward the notice
    */
   static boolean tell(Received question, Exception why) {
     String type = why.getClass().getName();
@@ -66,10 +78,9 @@ final class FailureNotices {
   }
 
   /**
-   * Looks whether an answer is a notice.
-   *
-   * @throws ListenerFailedException if it is one, and the listener's side knows that it came
-   * @throws SendFailedException if it is one, and that side may not know
+   * Checks whether a reply is a notice, and confirms it if so.
+   * @throws ListenerFailedException if it is a notice, and the listener's side has received the confirmation
+   * @throws SendFailedException if it is a notice, and the confirmation may not have arrived
    */
   static void check(Received answer) {
     String type = answer.property(FAILURE).orElse(null);

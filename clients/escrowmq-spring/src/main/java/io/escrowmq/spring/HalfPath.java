@@ -20,8 +20,7 @@ import org.springframework.messaging.converter.ByteArrayMessageConverter;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
- * The server holds the messages until the transaction has ended; a row of the journal, committed
- * with it, tells the outcome if the application dies in between. Thread-safe.
+ * Sends half messages, which the server holds until the transaction has ended. A journal row, committed with the transaction, answers the check-back if the application crashes in between. Thread-safe.
  */
 final class HalfPath implements CommitPath {
 
@@ -42,9 +41,8 @@ final class HalfPath implements CommitPath {
   private @Nullable Transactions transactions;
 
   /**
-   * Connects when the first transaction has a message.
-   *
-   * @throws SQLException if the journal does not tell its name
+   * Creates the path, which connects at the first transactional message.
+   * @throws SQLException if the journal's name cannot be read
    */
   HalfPath(SharedClient client, OutboxSettings settings, BusinessDatabase database)
       throws SQLException {
@@ -56,7 +54,9 @@ final class HalfPath implements CommitPath {
     this.decisions = new Decisions(keys -> journal.forget(database.source(), keys));
   }
 
-  /** As many of the server's transactions as it takes; the database's commit decides them all. */
+  /**
+   * Uses as many server transactions as needed; the database commit decides all of them.
+   */
   @Override
   public Held hold(List<MessageDraft> messages) {
     List<Held> parts = new ArrayList<>();
@@ -77,7 +77,9 @@ final class HalfPath implements CommitPath {
     return parts.size() == 1 ? parts.get(0) : Held.all(parts);
   }
 
-  /** Says whose journal knows the outcome. */
+  /**
+   * Returns a new transaction key, which names the journal that records the outcome.
+   */
   String newKey() {
     return journalName + KEY_SEPARATOR + UUID.randomUUID().toString().replace("-", "");
   }
@@ -86,8 +88,8 @@ final class HalfPath implements CommitPath {
     Held held = decisions.about(transaction);
     boolean complete = false;
     try {
-      // First: whoever is asked about the transaction then waits for its end, however long it takes
-      // to have the messages held.
+      // The journal row is written first, so that a check-back waits for the end of the
+      // transaction, however long it takes to send the half messages.
       database.inTransaction(connection -> {
         journal.committing(connection, transaction.key());
         return transaction;
@@ -103,7 +105,7 @@ final class HalfPath implements CommitPath {
           e);
     } finally {
       if (!complete) {
-        // The caller rolls back, and does not know of messages that are held already.
+        // The caller rolls back, but does not know about the messages that are already held.
         held.rolledBack();
       }
     }
@@ -124,8 +126,7 @@ final class HalfPath implements CommitPath {
   }
 
   /**
-   * Rows of the journal are of transactions that may be undecided: the server asks about them, and
-   * this process answers.
+   * Connects if the journal has rows, because their transactions may be undecided and this process must answer their check-backs.
    */
   @Override
   public void resume() {
@@ -142,8 +143,7 @@ final class HalfPath implements CommitPath {
   }
 
   /**
-   * Also has a message go through a transaction of the database that is rolled back, and that no
-   * server sees: the first real one finds its code loaded.
+   * Also warms up the code path by sending a message in a database transaction that is rolled back and never reaches a server.
    */
   @Override
   public void connect() {
@@ -176,8 +176,7 @@ final class HalfPath implements CommitPath {
   }
 
   /**
-   * What the journal knows. Another application may have taken the same name, and its transactions
-   * are in a journal of its own: not to be found in this one says nothing about them.
+   * Answers a check-back from the journal. Another application with its own journal may use the same group name, so a missing row says nothing about a transaction of another journal.
    */
   Outcome outcome(String key) {
     try {
@@ -187,7 +186,7 @@ final class HalfPath implements CommitPath {
               : journal.written(database.source(), key);
       return committed.map(it -> it ? Outcome.COMMIT : Outcome.ROLLBACK).orElse(Outcome.UNKNOWN);
     } catch (SQLException e) {
-      log.warn("The journal cannot tell what became of transaction {}: asked again later", key, e);
+      log.warn("The outcome of transaction {} cannot be read from the journal; the server will check" + " back later", key, e);
       return Outcome.UNKNOWN;
     }
   }

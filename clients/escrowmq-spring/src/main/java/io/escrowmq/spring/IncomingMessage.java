@@ -12,29 +12,39 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.support.GenericMessage;
 
-/** A message that a listener gets. Its method may take it beside the payload. Not thread-safe. */
+/**
+ * A message that a listener receives. The listener method may take it in addition to the payload. Not thread-safe.
+ */
 public final class IncomingMessage {
 
   private final Received message;
 
-  /** Once there is one, it counts: an interceptor may have changed it. */
+  /**
+   * Takes precedence once it exists, because an interceptor may have modified it.
+   */
   private @Nullable OfficialMessage official;
 
   IncomingMessage(Received message) {
     this.message = message;
   }
 
-  /** The same in every delivery, and {@link SendReceipt#messageId} to its sender. */
+  /**
+   * Returns the message id, which is the same in every delivery and equals the sender's {@link SendReceipt#messageId}.
+   */
   public String id() {
     return message.id();
   }
 
-  /** Where it comes from. */
+  /**
+   * Returns the topic.
+   */
   public String topic() {
     return official == null ? message.topic() : official.topic();
   }
 
-  /** The bytes of the payload. */
+  /**
+   * Returns the payload bytes.
+   */
   public byte[] body() {
     return official == null ? Wire.stored(message).unpackedByAnyMeans() : official.body();
   }
@@ -49,19 +59,25 @@ public final class IncomingMessage {
     return message.keys();
   }
 
-  /** One that its sender gave it, or a server. */
+  /**
+   * Returns a header that the sender or a server has set.
+   */
   public Optional<String> header(String name) {
     return official == null
         ? message.property(name)
         : Optional.ofNullable(official.properties().get(name));
   }
 
-  /** Which delivery to the group this is; the first one is 1. */
+  /**
+   * Returns the number of this delivery to the group, starting at 1.
+   */
   public int attempt() {
     return message.attempt();
   }
 
-  /** When it was sent, by its sender's clock. */
+  /**
+   * Returns the send time, by the sender's clock.
+   */
   public Instant sentAt() {
     return message.sentAt();
   }
@@ -70,7 +86,9 @@ public final class IncomingMessage {
     return message;
   }
 
-  /** Only if {@link OfficialClient#IS_THERE}. */
+  /**
+   * Call only if {@link OfficialClient#IS_THERE}.
+   */
   OfficialMessage official() {
     if (official == null) {
       official = new OfficialMessage(message);
@@ -78,7 +96,9 @@ public final class IncomingMessage {
     return official;
   }
 
-  /** Its properties are headers. */
+  /**
+   * Returns the message properties as headers.
+   */
   Map<String, Object> properties() {
     return new HashMap<>(
         official == null
@@ -86,7 +106,9 @@ public final class IncomingMessage {
             : official.properties());
   }
 
-  /** With its properties as headers, and what else listeners want to know. */
+  /**
+   * Returns a Spring message whose headers are the properties plus the topic, the message id and the attempt.
+   */
   Message<byte[]> withHeaders() {
     Map<String, Object> headers = properties();
     headers.put("topic", topic());
@@ -95,13 +117,17 @@ public final class IncomingMessage {
     return new GenericMessage<>(body(), headers);
   }
 
-  /** Whether that is the type of a message, and so of no payload. */
+  /**
+   * Returns whether the type represents a whole message rather than a payload.
+   */
   static boolean isWhole(Class<?> type) {
     return type == IncomingMessage.class
         || type.getName().equals("org.apache.rocketmq.common.message.MessageExt");
   }
 
-  /** This message as a parameter of that type would take it; empty if it is for a payload. */
+  /**
+   * Returns this message as an argument of the given type; empty if the type is a payload type.
+   */
   Optional<Object> as(Class<?> type) {
     if (OfficialClient.IS_THERE && OfficialMessage.fits(type)) {
       return Optional.of(official().message());

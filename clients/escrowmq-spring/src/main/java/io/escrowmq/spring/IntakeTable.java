@@ -14,21 +14,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table that {@code escrowmq_send} fills. Most messages plainly pass the checks of the
- * function, which take as long as the row itself: their rows are written here.
- *
- * @param bare writes topic and body, with which rights on other columns are not needed
- * @param whole writes everything but a time of delivery
- * @param returning makes either of them tell the id
- * @param call wakes a server that sleeps
- * @param calledNanos when somebody looked last whether one does
+ * The table that {@code escrowmq_send} fills. The function's checks take as long as the insert itself, so messages that obviously pass them are inserted directly.
+ * @param bare inserts topic and body only, which needs no privileges on other columns
+ * @param whole inserts everything except a delivery time
+ * @param returning the clause that makes either statement return the id
+ * @param call wakes a sleeping server
+ * @param calledNanos the time of the last check that found no sleeping server
  */
 record IntakeTable(
     String bare, String whole, String returning, String call, AtomicLong calledNanos) {
 
   /**
-   * Functions of another version may do more than write a row, and so may those that somebody
-   * changed.
+   * Matches only the known version of the function, because another version or a modified function may do more than insert a row.
    */
   private static final String FIND =
       "select quote_ident(n.nspname) from pg_proc p join pg_namespace n on n.oid = p.pronamespace"
@@ -36,22 +33,30 @@ record IntakeTable(
           + " timestamptz)') and not p.prosecdef and obj_description(p.oid, 'pg_proc') = 'EscrowMQ"
           + " intake, functions 2'";
 
-  /** A server that was awake stays so for longer after a message. */
+  /**
+   * A server that was awake stays awake for longer than this after a message.
+   */
   private static final long AWAKE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|-][A-Za-z0-9_|%-]{0,126}");
 
-  /** Headers with a meaning of their own, whose values the function reads. */
+  /**
+   * Headers with a special meaning, whose values the function interprets.
+   */
   private static final Pattern SPECIAL = Pattern.compile("|TRAN_MSG|DELAY|TIMER_.*");
 
   private static final int MOST_BODY = 4 << 20;
 
-  /** So few and so short that all limits hold, whatever characters are in them. */
+  /**
+   * These two limits are low enough that all of the function's limits hold for any characters.
+   */
   private static final int MOST_HEADERS = 10;
 
   private static final int MOST_TEXT = 340;
 
-  /** The one behind the function that this connection would call. */
+  /**
+   * Finds the table behind the function that this connection would call.
+   */
   static Optional<IntakeTable> find(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(FIND)) {
@@ -68,7 +73,8 @@ record IntakeTable(
         (" returning %s.escrow_intake_source() || upper(to_hex((enqueued_at_ms << 20) | (id &"
                 + " 1048575)))")
             .formatted(schema),
-        // Has a row if a server slept. A transaction that has called cannot be prepared (XA).
+        // Returns a row if a server was asleep. A transaction that has sent a notification cannot
+        // be prepared (XA).
         ("select pg_notify('escrowmq_intake', '') where exists (select 1 from"
                 + " %s.escrow_intake_mover m where m.asleep) and"
                 + " current_setting('max_prepared_transactions') = '0'")
@@ -76,7 +82,9 @@ record IntakeTable(
         new AtomicLong(System.nanoTime() - AWAKE_NS));
   }
 
-  /** Whether the function would write this message's row, and do nothing else. */
+  /**
+   * Returns whether the function would only insert this message's row, and do nothing else.
+   */
   static boolean takes(MessageDraft message) {
     return message.deliverAt() == null
         && message.body().remaining() <= MOST_BODY
@@ -104,7 +112,9 @@ record IntakeTable(
             .allMatch(text -> text.length() <= MOST_TEXT && text.chars().allMatch(c -> c >= ' '));
   }
 
-  /** Writes a row. */
+  /**
+   * Inserts a row.
+   */
   void add(Connection connection, MessageDraft message) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(insert(message))) {
       bind(statement, message);
@@ -113,7 +123,9 @@ record IntakeTable(
     callIfNeeded(connection);
   }
 
-  /** The same, and says by which id the message is known, which takes the database its time. */
+  /**
+   * Inserts a row and returns the message id, which costs the database extra time.
+   */
   String addForId(Connection connection, MessageDraft message) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(insert(message) + returning)) {
       bind(statement, message);
@@ -154,7 +166,9 @@ record IntakeTable(
     }
   }
 
-  /** All in one; null if there are none. */
+  /**
+   * Returns the keys as one string; null if there are none.
+   */
   static @Nullable String keys(MessageDraft message) {
     return message.keys().isEmpty() ? null : String.join(" ", message.keys());
   }

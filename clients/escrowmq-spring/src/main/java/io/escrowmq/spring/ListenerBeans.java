@@ -10,12 +10,13 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * The interceptors and error handlers of an application. Those that are written for the official
- * client's messages work without that client, as long as they do not look at one.
+ * Finds the application's interceptors and error handlers. Those that are written for the official client's messages work without that client, as long as they do not access a message.
  */
 record ListenerBeans(BeanFactory beans) {
 
-  /** The first one is outside. */
+  /**
+   * Returns the interceptors, outermost first.
+   */
   List<ReceiveInterceptor> interceptors() {
     return Stream.concat(
             beans
@@ -27,9 +28,8 @@ record ListenerBeans(BeanFactory beans) {
   }
 
   /**
-   * That of a listener.
-   *
-   * @param name of its bean; empty for the only one, if any
+   * Returns the error handler of a listener.
+   * @param name the bean name; empty for the only such bean, if any
    */
   ReceiveErrorHandler errorHandler(String name, Method listener) {
     if (!name.isEmpty()) {
@@ -59,7 +59,7 @@ record ListenerBeans(BeanFactory beans) {
         official.around(group, new WhenLookedAt(messages), listener::call);
   }
 
-  @SuppressWarnings("NullAway") // without its class, no code can look at the message
+  @SuppressWarnings("NullAway") // without the message class, no code can access the message
   private static ReceiveErrorHandler adapted(ListenerErrorHandler official) {
     return error ->
         official.failed(

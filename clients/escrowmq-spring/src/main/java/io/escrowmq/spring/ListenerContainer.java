@@ -23,7 +23,9 @@ final class ListenerContainer {
   private volatile boolean wanted;
   private boolean stopped;
 
-  /** Of all subscriptions that it had; each may take 20 s. */
+  /**
+   * Completes when all earlier subscriptions are closed; each may take 20 s.
+   */
   private CompletableFuture<?> ends = CompletableFuture.completedFuture(true);
 
   ListenerContainer(SharedClient client, Deliveries deliveries) {
@@ -41,7 +43,9 @@ final class ListenerContainer {
         subscription().group(), subscription().topics(), toString(), !wanted, trouble().orElse(""));
   }
 
-  /** Begins to receive as soon as a server answers, unless it is paused; returns at once. */
+  /**
+   * Starts receiving as soon as a server is reachable, unless the listener is paused. Returns immediately.
+   */
   synchronized void start() {
     if (!stopped && wanted && receiving == null) {
       Listening listening = subscription().listening().onFailure(deliveries::failed);
@@ -50,10 +54,9 @@ final class ListenerContainer {
   }
 
   /**
-   * Waits until it receives, or knows why not.
-   *
-   * @return false if no server answers
-   * @throws SetupException if no server will ever understand it
+   * Waits until the listener is receiving or has failed.
+   * @return false if no server is reachable
+   * @throws SetupException if the server rejects the listener's filter as invalid
    */
   boolean awaitStart(Duration patience) {
     io.escrowmq.light.Subscription current = receiving;
@@ -83,8 +86,7 @@ final class ListenerContainer {
   }
 
   /**
-   * Takes no further messages, and returns at once: a listener may call it itself. What is being
-   * worked on is finished; other instances of the application get the rest.
+   * Stops receiving and returns immediately, so a listener may pause itself. Messages in progress are finished; other instances of the application receive the rest.
    */
   synchronized void pause() {
     if (wanted) {
@@ -94,13 +96,17 @@ final class ListenerContainer {
     }
   }
 
-  /** Receives again, in a moment. */
+  /**
+   * Resumes receiving asynchronously.
+   */
   synchronized void resume() {
     wanted = true;
     start();
   }
 
-  /** Takes no further messages; what this returns ends when those that have begun are done. */
+  /**
+   * Stops receiving. The result completes when the messages in progress are finished.
+   */
   synchronized CompletableFuture<?> stop() {
     stopped = true;
     end();
@@ -119,7 +125,9 @@ final class ListenerContainer {
     }
   }
 
-  /** Why no messages come; empty if they do, or if nobody has sent to the topic yet. */
+  /**
+   * Returns the reason why no messages arrive; empty if the listener is healthy or the topic has no messages yet.
+   */
   Optional<String> trouble() {
     io.escrowmq.light.Subscription current = receiving;
     return current == null ? Optional.empty() : current.trouble().map(this::explained);

@@ -4,14 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What holds for listeners that say nothing else.
- *
- * @param concurrency calls at once
- * @param attempts deliveries before a message becomes a dead letter, or {@link
- *     EscrowListener#DEFAULT_ATTEMPTS}; ordered listeners never give up by this
- * @param backOff pauses between them; empty for the server's
- * @param notRetried failures after which a message is a dead letter at once
- * @param autoStartup whether they receive from the start
+ * The defaults for listeners whose annotation sets no value.
+ * @param concurrency the number of concurrent calls
+ * @param attempts the number of deliveries before a message becomes a dead letter, or {@link EscrowListener#DEFAULT_ATTEMPTS}; does not apply to ordered listeners
+ * @param backOff the delays between deliveries; empty for the server's delays
+ * @param notRetried the exception types that make a message a dead letter immediately
+ * @param autoStartup whether listeners start automatically
  */
 public record ListenerDefaults(
     int concurrency,
@@ -20,7 +18,9 @@ public record ListenerDefaults(
     List<Class<? extends Throwable>> notRetried,
     boolean autoStartup) {
 
-  /** Of an application that sets nothing. */
+  /**
+   * The defaults of an application that sets nothing.
+   */
   public static final ListenerDefaults NONE =
       new ListenerDefaults(8, EscrowListener.DEFAULT_ATTEMPTS, List.of(), List.of(), true);
 
@@ -36,7 +36,7 @@ public record ListenerDefaults(
     if (backOff.stream().anyMatch(pause -> pause.compareTo(Attempts.SHORTEST_PAUSE) < 0)) {
       throw new SetupException(
           "escrowmq.client.listener.back-off has a pause below a second",
-          "A message comes again after a second or more.");
+          "The minimum delay before a redelivery is one second.");
     }
   }
 }

@@ -1,12 +1,13 @@
 package io.escrowmq.spring;
 
 /**
- * As a {@link ReceiveErrorHandler}, with the official client's message: an application that looks
- * at it needs {@code escrowmq-client}. Thread-safe.
+ * Like {@link ReceiveErrorHandler}, but with the official client's message type. An application that accesses the message needs {@code escrowmq-client}. Thread-safe.
  */
 @FunctionalInterface
 public interface ListenerErrorHandler {
 
-  /** What happens next; {@link FailedDelivery#usual} is what would happen without this bean. */
+  /**
+   * Returns the next step; {@link FailedDelivery#usual} is the step that would apply without this bean.
+   */
   NextStep failed(FailedDelivery delivery);
 }

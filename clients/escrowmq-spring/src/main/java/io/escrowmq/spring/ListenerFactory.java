@@ -10,10 +10,9 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
 
 /**
- * Makes a container for each method that receives messages.
- *
- * @param beans of the application
- * @param template converts payloads, and sends answers
+ * Creates a container for each listener method.
+ * @param beans the application's beans
+ * @param template converts payloads and sends replies
  */
 record ListenerFactory(
     ConfigurableBeanFactory beans,
@@ -23,14 +22,18 @@ record ListenerFactory(
     MessageObservations observations,
     Supplier<EscrowTemplate> template) {
 
-  /** A method of a bean, with {@link EscrowListener} or with {@link EscrowDeadLetters}. */
+  /**
+   * A bean method with {@link EscrowListener} or {@link EscrowDeadLetters}.
+   */
   record Found(
       Object bean,
       Method method,
       Optional<EscrowListener> listener,
       Optional<EscrowDeadLetters> letters) {
 
-    /** Whether its effects in the database are to happen once. */
+    /**
+     * Returns whether the method's effects in the database must happen exactly once.
+     */
     boolean once() {
       return listener
           .map(it -> it.once() && !it.broadcast())
@@ -69,7 +72,9 @@ record ListenerFactory(
                     one.method()))));
   }
 
-  /** Its message would be done before its work is, and the transaction over. */
+  /**
+   * Rejects an asynchronous result: the message would be acknowledged, and the transaction ended, before the work is done.
+   */
   static void refuseLaterWork(Method method) {
     Class<?> type = method.getReturnType();
     if (Future.class.isAssignableFrom(type)

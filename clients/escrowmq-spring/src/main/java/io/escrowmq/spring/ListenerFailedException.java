@@ -1,9 +1,7 @@
 package io.escrowmq.spring;
 
 /**
- * The listener that was asked failed. What it did in its database was rolled back, and the question
- * is not delivered again: ask again if you still want to know. A {@link SendFailedException},
- * because whoever asks has always met that when there was no answer.
+ * Thrown when the listener that received a request has failed. The listener's database changes were rolled back, and the request is not redelivered; send it again to retry. This is a {@link SendFailedException}, because callers already catch that type for a missing reply.
  */
 public final class ListenerFailedException extends SendFailedException {
 
@@ -16,7 +14,9 @@ public final class ListenerFailedException extends SendFailedException {
     this.type = type;
   }
 
-  /** Name of the class of the listener's exception, which need not be known here. */
+  /**
+   * Returns the class name of the listener's exception; that class need not be available here.
+   */
   public String type() {
     return type;
   }

@@ -11,8 +11,7 @@ import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 
 /**
- * What an application that is processed ahead of time knows about a listener or a step: its method
- * is called by reflection, its payload is read and its answer written that way.
+ * Registers the reflection hints that ahead-of-time processing needs for a listener or step: the method is invoked, its payload read and its reply written by reflection.
  */
 final class ListenerHints implements ReflectiveProcessor {
 

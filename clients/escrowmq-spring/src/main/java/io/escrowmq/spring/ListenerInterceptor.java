@@ -5,8 +5,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * As a {@link ReceiveInterceptor}, with the official client's messages: an application that looks
- * at them needs {@code escrowmq-client}. These stand outside the others. Thread-safe.
+ * Like {@link ReceiveInterceptor}, but with the official client's message type. An application that accesses the messages needs {@code escrowmq-client}. These interceptors run outside the others. Thread-safe.
  */
 @FunctionalInterface
 public interface ListenerInterceptor {
@@ -15,15 +14,16 @@ public interface ListenerInterceptor {
   @FunctionalInterface
   interface Call {
 
-    /** What the method returns; passes on what it throws. */
+    /**
+     * Returns the result of the listener method, and rethrows its exceptions.
+     */
     @Nullable Object proceed() throws Exception;
   }
 
   /**
-   * Has the listener called.
-   *
-   * @param messages one, or those of a batch
-   * @return what the method returns. Whoever does not call it has the messages count as worked on
+   * Wraps a call of the listener.
+   * @param messages one message, or the messages of a batch
+   * @return the result of the method. If the interceptor does not proceed, the messages count as processed
    */
   @Nullable Object around(String group, List<MessageExt> messages, Call call) throws Exception;
 }

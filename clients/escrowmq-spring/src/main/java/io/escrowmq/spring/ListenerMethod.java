@@ -12,8 +12,7 @@ import org.springframework.messaging.support.GenericMessage;
 
 /**
  * Calls the application's method. Thread-safe.
- *
- * @param list makes the payload of a method that takes several messages at once
+ * @param list builds the payload of a batch listener
  */
 record ListenerMethod(InvocableHandlerMethod method, Optional<PayloadList> list) {
 
@@ -21,9 +20,8 @@ record ListenerMethod(InvocableHandlerMethod method, Optional<PayloadList> list)
       " (the List is the payload of one message; to get several messages, say batch = 100)";
 
   /**
-   * What the method returns; passes on what it throws.
-   *
-   * @param messages one, unless it takes several
+   * Returns the result of the method, and rethrows its exceptions.
+   * @param messages exactly one, unless the method is a batch listener
    */
   @Nullable Object call(List<IncomingMessage> messages) throws Exception {
     if (list.isPresent()) {

@@ -3,10 +3,9 @@ package io.escrowmq.spring;
 import java.util.List;
 
 /**
- * A listener as it is at the moment.
- *
- * @param method which method it is
- * @param trouble why it receives nothing although it should; empty if all is well
+ * The current state of a listener.
+ * @param method describes the listener method
+ * @param trouble the reason why the listener receives nothing although it should; empty if it is healthy
  */
 public record ListenerState(
     String group, List<String> topics, String method, boolean paused, String trouble) {}

@@ -10,27 +10,31 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
 
 /**
- * Which of an application's transaction managers commits what listeners write.
- *
- * @param target the database, without proxies that know of transactions
- * @param managers all of them by the names of their beans
+ * Selects the transaction manager that commits the database changes of listeners.
+ * @param target the database, without transaction-aware proxies
+ * @param managers all transaction managers by bean name
  */
 record ManagerChoice(DataSource target, Map<String, PlatformTransactionManager> managers) {
 
-  /** Whose transactions are of the database. */
+  /**
+   * Which resource a manager's transactions commit.
+   */
   private enum Commits {
     THIS,
-    /** Another database, or what Kafka, JMS and the like have. */
+    /**
+     * Another database, or a resource of Kafka, JMS or the like.
+     */
     OTHER,
-    /** JTA, or one that joins several: every delivery looks. */
+    /**
+     * JTA, or a manager that chains several; this is checked at each delivery.
+     */
     PERHAPS
   }
 
   /**
-   * The one that is right.
-   *
-   * @param preferred the only one or the primary one, if there is such a one
-   * @throws SetupException if several are
+   * Returns the manager for the database.
+   * @param preferred the only or the primary manager, if there is one
+   * @throws SetupException if several managers match
    */
   PlatformTransactionManager among(@Nullable PlatformTransactionManager preferred) {
     if (preferred != null && commits(preferred) != Commits.OTHER) {
@@ -54,7 +58,7 @@ record ManagerChoice(DataSource target, Map<String, PlatformTransactionManager> 
   }
 
   private Commits commits(PlatformTransactionManager manager) {
-    // JDBC's, JPA's and Hibernate's managers have this property, and no common type that tells it.
+    // The JDBC, JPA and Hibernate managers have this property, but no common type that declares it.
     BeanWrapperImpl properties = new BeanWrapperImpl(manager);
     if (properties.isReadableProperty("dataSource")
         && properties.getPropertyValue("dataSource") instanceof DataSource its) {

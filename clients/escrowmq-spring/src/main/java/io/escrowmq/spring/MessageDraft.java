@@ -12,9 +12,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that an application says of a message.
- *
- * @param id null if nobody asked for it: then whoever sends the message gives it one
+ * All attributes that an application sets on a message.
+ * @param id null unless the caller needs the id; the sender then assigns one
  */
 record MessageDraft(
     String topic,
@@ -40,7 +39,9 @@ record MessageDraft(
     return new MessageDraft(topic, body, tag, keys, orderingKey, deliverAt, headers, newId);
   }
 
-  /** 32 hexadecimal digits, as clients make them. */
+  /**
+   * Returns an id of 32 hexadecimal digits, in the format that clients use.
+   */
   static String newId() {
     return UUID.randomUUID().toString().replace("-", "").toUpperCase(Locale.ROOT);
   }
@@ -52,9 +53,8 @@ record MessageDraft(
   }
 
   /**
-   * The same for the client.
-   *
-   * @throws IllegalArgumentException if the protocol cannot carry it
+   * Converts the draft to the client's message type.
+   * @throws IllegalArgumentException if the protocol cannot carry the message
    */
   Outgoing outgoing() {
     Outgoing message = with(Outgoing.to(topic, bytes()), Properties.TAG, tag);
@@ -68,7 +68,9 @@ record MessageDraft(
     return value == null ? message : Wire.with(message, name, value);
   }
 
-  /** Headers may have more names and characters than the client's own properties. */
+  /**
+   * Headers allow more names and characters than the client's own properties.
+   */
   static Outgoing withHeaders(Outgoing bare, Map<String, String> headers) {
     Outgoing message = bare;
     for (Map.Entry<String, String> header : headers.entrySet()) {
@@ -82,7 +84,9 @@ record MessageDraft(
     return message;
   }
 
-  /** For a sentence about them: a transaction may have thousands. */
+  /**
+   * Returns the subject and verb of a sentence about the messages, without listing them: a transaction may have thousands.
+   */
   static String several(List<MessageDraft> messages) {
     return messages.size() == 1
         ? messages.get(0) + " is"

@@ -11,23 +11,23 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times of sending and receiving for metrics and traces. The trace goes on where the message is
- * received: its context is in the message's properties. Thread-safe.
+ * Records sends and deliveries for metrics and traces. The trace context travels in the message properties, so the trace continues at the receiver. Thread-safe.
  */
 record MessageObservations(ObservationRegistry registry) {
 
   private static final String SYSTEM = "escrowmq";
 
-  /** What is to be done with a message that has the trace's context. */
+  /**
+   * Sends a message that carries the trace context.
+   */
   @FunctionalInterface
   interface Sending<T> {
     T send(MessageDraft message);
   }
 
   /**
-   * Sends.
-   *
-   * @param group names the application
+   * Observes a send.
+   * @param group identifies the application
    */
   <T> T sending(MessageDraft message, String group, Sending<T> sending) {
     if (registry.isNoop()) {
@@ -56,9 +56,8 @@ record MessageObservations(ObservationRegistry registry) {
   }
 
   /**
-   * Works on a message.
-   *
-   * @param group the listener's
+   * Observes the processing of a message.
+   * @param group the listener's group
    */
   @Nullable Object receiving(
       IncomingMessage message, String group, Callable<@Nullable Object> working) throws Exception {

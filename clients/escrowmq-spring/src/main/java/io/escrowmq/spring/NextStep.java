@@ -1,11 +1,19 @@
 package io.escrowmq.spring;
 
-/** What becomes of a message on which a listener failed. */
+/**
+ * The next step for a message on which a listener failed.
+ */
 public enum NextStep {
-  /** It is delivered again, after a pause. */
+  /**
+   * The message is redelivered after a delay.
+   */
   RETRY,
-  /** It goes to the group's dead letters, where people find it. */
+  /**
+   * The message becomes a dead letter of the group, where operators can find it.
+   */
   DEAD_LETTER,
-  /** It counts as worked on, and nobody hears of it any more. */
+  /**
+   * The message counts as processed and is not delivered again.
+   */
   DONE
 }

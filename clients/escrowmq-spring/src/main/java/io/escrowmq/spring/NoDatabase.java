@@ -2,7 +2,9 @@ package io.escrowmq.spring;
 
 import java.util.List;
 
-/** Refuses messages within transactions of which nothing would be left after a crash. */
+/**
+ * Rejects transactional messages when there is no database that could record the outcome across a crash.
+ */
 final class NoDatabase implements CommitPath {
 
   @Override

@@ -2,10 +2,14 @@ package io.escrowmq.spring;
 
 import org.springframework.util.ClassUtils;
 
-/** Whether the application has brought the official client, whose types some listeners take. */
+/**
+ * Detects whether the application includes the official client, whose types some listeners use.
+ */
 final class OfficialClient {
 
-  /** Code that uses its classes runs only if this is true. */
+  /**
+   * Code that uses the official client's classes runs only if this is true.
+   */
   static final boolean IS_THERE =
       ClassUtils.isPresent(
           "org.apache.rocketmq.common.message.MessageDecoder",

@@ -8,7 +8,9 @@ import org.apache.rocketmq.common.message.MessageClientExt;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 
-/** A message as the official consumer would hand it over. Needs the {@link OfficialClient}. */
+/**
+ * A message in the form that the official consumer would deliver. Requires the {@link OfficialClient}.
+ */
 final class OfficialMessage {
 
   private final MessageExt message;
@@ -28,7 +30,9 @@ final class OfficialMessage {
     this.message = decoded;
   }
 
-  /** Whether a parameter of that type takes one. */
+  /**
+   * Returns whether a parameter of this type accepts an official message.
+   */
   static boolean fits(Class<?> type) {
     return type.isAssignableFrom(MessageClientExt.class);
   }

@@ -19,8 +19,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Has a listener's effects in the database happen once: they are one transaction with a row of the
- * inbox. Thread-safe.
+ * Makes a listener's effects in the database happen exactly once, by committing them in one transaction with a row of the inbox. Thread-safe.
  */
 public final class OnceInDatabase {
 
@@ -32,9 +31,8 @@ public final class OnceInDatabase {
   private volatile boolean ready;
 
   /**
-   * For all listeners of an application.
-   *
-   * @param manager of the transactions in that database
+   * Creates the instance that all listeners of an application share.
+   * @param manager the transaction manager of that database
    */
   public OnceInDatabase(BusinessDatabase database, PlatformTransactionManager manager) {
     this.database = database;
@@ -42,12 +40,10 @@ public final class OnceInDatabase {
   }
 
   /**
-   * The same, with the one of an application's transaction managers that commits in that database;
-   * with a new one if none does.
-   *
-   * @param managers all of them by the names of their beans
-   * @param preferred the only one or the primary one, if there is such a one
-   * @throws SetupException if several would do
+   * Creates the instance with the application's transaction manager for that database, or with a new manager if there is none.
+   * @param managers all transaction managers by bean name
+   * @param preferred the only or the primary manager, if there is one
+   * @throws SetupException if several managers match
    */
   public static OnceInDatabase among(
       BusinessDatabase database,
@@ -58,8 +54,7 @@ public final class OnceInDatabase {
   }
 
   /**
-   * Why listeners cannot work yet; their messages are tried again until they can. Asks the database
-   * until the table was there once.
+   * Returns the reason why listeners cannot run yet; their messages are retried until they can. Queries the database until the table has been found once.
    */
   Optional<String> trouble() {
     if (ready) {
@@ -78,9 +73,8 @@ public final class OnceInDatabase {
   }
 
   /**
-   * Calls the method with messages that the group has not worked on; rolls back if it fails.
-   *
-   * @return what the method returns; null if it was not called
+   * Calls the method with the messages that the group has not processed yet, and rolls back if the method fails.
+   * @return the result of the method; null if it was not called
    */
   @Nullable Object call(ListenerMethod method, String group, List<IncomingMessage> messages)
       throws Exception {
@@ -89,7 +83,7 @@ public final class OnceInDatabase {
               Set<IncomingMessage> news = note(connection, group, messages);
               if (news.size() < messages.size()) {
                 log.debug(
-                    "{} has worked on {} of these messages already: {}",
+                    "{} has already processed {} of these messages: {}",
                     method,
                     messages.size() - news.size(),
                     messages);
@@ -106,13 +100,17 @@ public final class OnceInDatabase {
     return database;
   }
 
-  /** The application's work, which may throw anything. */
+  /**
+   * The application's work, which may throw any exception.
+   */
   @FunctionalInterface
   interface Work<T> {
     T on(Connection connection) throws Exception;
   }
 
-  /** Does it in a transaction of the database; if it throws, rolls back and throws the same. */
+  /**
+   * Runs the work in a database transaction. If the work throws, rolls back and rethrows the exception.
+   */
   <T> T inTransaction(Work<T> work) throws Exception {
     try {
       return Objects.requireNonNull(
@@ -131,12 +129,14 @@ public final class OnceInDatabase {
   private static <T> T carried(Work<T> work, Connection connection) {
     try {
       return work.on(connection);
-    } catch (Exception e) { // whatever the application throws
+    } catch (Exception e) { // any exception of the application
       throw new Failure(e);
     }
   }
 
-  /** Returns those that had no row. Always in one order: others may have some of them too. */
+  /**
+   * Inserts the inbox rows, and returns the messages that had none. Inserts in id order, because concurrent batches may contain some of the same messages.
+   */
   private Set<IncomingMessage> note(
       Connection connection, String group, List<IncomingMessage> messages) throws SQLException {
     Set<IncomingMessage> news = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -9,8 +9,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Where an application's messages leave: at once, or with the transaction that is going on. Opens
- * connections when the first message comes. Thread-safe.
+ * Sends an application's messages, either immediately or with the current transaction. Connects at the first message. Thread-safe.
  */
 public final class Outbox implements AutoCloseable {
 
@@ -24,7 +23,9 @@ public final class Outbox implements AutoCloseable {
     this.path = path;
   }
 
-  /** Names the application. */
+  /**
+   * Returns the name that identifies the application.
+   */
   String group() {
     return client().group();
   }
@@ -49,7 +50,9 @@ public final class Outbox implements AutoCloseable {
         : plain.send(message);
   }
 
-  /** Where the messages of the transaction are that this one is to belong to. */
+  /**
+   * Returns the messages of the current transaction, which the given message is to join.
+   */
   private TransactionMessages current(MessageDraft message) {
     if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
       throw new IllegalStateException(
@@ -87,14 +90,15 @@ public final class Outbox implements AutoCloseable {
     return plain.request(question, patience);
   }
 
-  /** Answers for transactions that an earlier process of this application left open. */
+  /**
+   * Starts answering check-backs for transactions that an earlier process of this application left undecided.
+   */
   public void resume() {
     path.resume();
   }
 
   /**
-   * Connects, so that the first message need not wait for that. If it fails, the first message
-   * tries again.
+   * Connects in advance, so that the first message need not wait. If that fails, the first message tries again.
    */
   public void connect() {
     try {
@@ -105,7 +109,9 @@ public final class Outbox implements AutoCloseable {
     path.connect();
   }
 
-  /** Waits for what is on its way and closes the connections. */
+  /**
+   * Waits for the messages in flight and closes the connections.
+   */
   @Override
   public void close() {
     client().close();
@@ -121,7 +127,9 @@ public final class Outbox implements AutoCloseable {
     }
   }
 
-  /** False in the callbacks after a transaction's end, in which nothing can belong to it. */
+  /**
+   * Returns false in after-completion callbacks, where nothing can join the transaction.
+   */
   private static boolean inTransaction() {
     return TransactionSynchronizationManager.isActualTransactionActive()
         && TransactionSynchronizationManager.isSynchronizationActive();

@@ -4,19 +4,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How an application's messages leave.
- *
- * @param group names this application to the server; all its instances have the same one, and no
- *     other application. Empty if nobody named it: then its database does, so that two applications
- *     without a name never answer for each other's transactions
- * @param transactions how a message becomes a part of a transaction
- * @param commitPatience how long a transaction that commits waits, with its locks, for a server
- *     that does not answer; then it rolls back
+ * The settings for sending an application's messages.
+ * @param group identifies this application to the server; all its instances, and no other application, use the same name. If empty, the name is derived from the database, so that two unnamed applications never answer each other's check-backs
+ * @param transactions how a message joins a transaction
+ * @param commitPatience how long a committing transaction waits, while holding its locks, for an unresponsive server before it rolls back
  */
 public record OutboxSettings(
     Optional<String> group, TransactionMode transactions, Duration commitPatience) {
 
-  /** Longer than a server needs to start again, or others to take over. */
+  /**
+   * The default commit timeout, which is longer than a server restart or a failover takes.
+   */
   public static final Duration COMMIT_PATIENCE = Duration.ofSeconds(8);
 
   public OutboxSettings {

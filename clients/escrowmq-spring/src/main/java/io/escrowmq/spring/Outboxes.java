@@ -5,23 +5,24 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes an application's {@link Outbox}. */
+/**
+ * Creates an application's {@link Outbox}.
+ */
 public final class Outboxes {
 
   private static final Logger log = LoggerFactory.getLogger(Outboxes.class);
 
-  /** What an application is called that has no name. */
+  /**
+   * The name of an application that has none.
+   */
   static final String UNNAMED = "application";
 
   private Outboxes() {}
 
   /**
-   * An outbox; connects when the first message comes.
-   *
-   * @param group names this application to the server; all its instances have the same one, and no
-   *     other application
-   * @param database whose transactions messages belong to; empty if there is none: then every send
-   *     within a transaction fails, unless the mode is {@link TransactionMode#AFTER_COMMIT}
+   * Creates an outbox, which connects at the first message.
+   * @param group identifies this application to the server; all its instances, and no other application, use the same name
+   * @param database the database whose transactions messages join. If it is empty, every send within a transaction fails, unless the mode is {@link TransactionMode#AFTER_COMMIT}
    */
   public static Outbox create(
       ServerAddress address,
@@ -34,7 +35,9 @@ public final class Outboxes {
         database);
   }
 
-  /** The same with more to choose. */
+  /**
+   * Creates an outbox with the given settings.
+   */
   public static Outbox create(
       ServerAddress address, OutboxSettings settings, Optional<BusinessDatabase> database) {
     SharedClient client = new SharedClient(address, settings.group().orElse(UNNAMED));

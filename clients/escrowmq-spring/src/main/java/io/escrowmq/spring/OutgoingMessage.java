@@ -13,7 +13,7 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.messaging.Message;
 
 /**
- * A message on its way: say what it has, then send it, once or several times. Not thread-safe.
+ * A message builder: set the attributes, then send it once or several times. Not thread-safe.
  *
  * <pre>{@code
  * messages.to("orders").keys(order.number()).orderingKey(order.customer()).send(order);
@@ -43,18 +43,24 @@ public final class OutgoingMessage {
     deliverAt = original.deliverAt;
   }
 
-  /** Where it goes. */
+  /**
+   * Returns the destination topic.
+   */
   public String topic() {
     return topic;
   }
 
-  /** By which listeners choose. */
+  /**
+   * Sets the tag, by which listeners can filter.
+   */
   public OutgoingMessage tag(String name) {
     tag = name;
     return this;
   }
 
-  /** By which people find it: an order's number, for example. Without blanks. */
+  /**
+   * Sets the keys by which operators can find the message, for example an order number. A key must not contain spaces.
+   */
   public OutgoingMessage keys(String... names) {
     for (String name : names) {
       if (name.isBlank() || name.contains(" ")) {
@@ -65,53 +71,68 @@ public final class OutgoingMessage {
     return this;
   }
 
-  /** One more key. */
+  /**
+   * Adds a key.
+   */
   public OutgoingMessage addKey(String name) {
     return keys(Stream.concat(keys.stream(), Stream.of(name)).distinct().toArray(String[]::new));
   }
 
-  /** Messages of one ordering key are received in the order of their sending. */
+  /**
+   * Sets the ordering key. Messages with the same ordering key are received in send order.
+   */
   public OutgoingMessage orderingKey(String key) {
     orderingKey = key;
     return this;
   }
 
-  /** Not received before that time has passed, counted from this call. */
+  /**
+   * Delays the delivery by the given time, counted from this call.
+   */
   public OutgoingMessage deliverAfter(Duration delay) {
     return deliverAt(Instant.now().plus(delay));
   }
 
-  /** Not received before then. */
+  /**
+   * Sets the earliest delivery time.
+   */
   public OutgoingMessage deliverAt(Instant time) {
     deliverAt = time;
     return this;
   }
 
-  /** A property that listeners can read, and filter by. */
+  /**
+   * Sets a header, which listeners can read and filter by.
+   */
   public OutgoingMessage header(String name, String value) {
     headers.put(name, value);
     return this;
   }
 
-  /** What was said by {@link #header(String, String)}, or is a header of what is sent. */
+  /**
+   * Returns a header that was set by {@link #header(String, String)} or comes from the payload being sent.
+   */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));
   }
 
-  /** As {@link EscrowTemplate#send}. */
+  /**
+   * See {@link EscrowTemplate#send}.
+   */
   public void send(Object payload) {
     template.send(with(payload));
   }
 
-  /** As {@link EscrowTemplate#sendForReceipt}. */
+  /**
+   * See {@link EscrowTemplate#sendForReceipt}.
+   */
   public SendReceipt sendForReceipt(Object payload) {
     return template.sendForReceipt(with(payload));
   }
 
   /**
-   * Sends without waiting. Not within a transaction, which could not wait for it either.
-   *
-   * @return done when the message is stored; fails with a {@link SendFailedException}
+   * Sends without waiting. Not allowed within a transaction, which could not wait for the result.
+   * @return completes when the message is stored, or fails with a {@link SendFailedException}
    * @throws IllegalStateException within a transaction
    */
   public CompletableFuture<Void> sendAsync(Object payload) {
@@ -129,9 +150,8 @@ public final class OutgoingMessage {
   }
 
   /**
-   * The same, and tells where the message is.
-   *
-   * @return the receipt when the message is stored; fails with a {@link SendFailedException}
+   * Sends without waiting, and reports the message's location.
+   * @return completes with the receipt when the message is stored, or fails with a {@link SendFailedException}
    * @throws IllegalStateException within a transaction
    */
   public CompletableFuture<SendReceipt> sendAsyncForReceipt(Object payload) {
@@ -139,14 +159,11 @@ public final class OutgoingMessage {
   }
 
   /**
-   * Sends a question and waits for its answer: what a listener's method returns. Not within a
-   * transaction: nobody would receive the question before it ends.
-   *
-   * @param answer type of the answer
-   * @param patience for the answer, at least a millisecond
+   * Sends a request and waits for the reply, which is the return value of a listener method. Not allowed within a transaction, because the request would not be delivered before the transaction ends.
+   * @param answer the type of the reply
+   * @param patience the timeout for the reply, at least a millisecond
    * @throws ListenerFailedException if the listener failed
-   * @throws SendFailedException if the question is not known to be stored, or no answer comes in
-   *     time
+   * @throws SendFailedException if the request is not known to be stored, or no reply arrives in time
    * @throws IllegalStateException within a transaction
    */
   public <T> T request(Object payload, Class<T> answer, Duration patience) {
@@ -154,16 +171,17 @@ public final class OutgoingMessage {
   }
 
   /**
-   * The same for answers that a class does not describe.
-   *
-   * @param answer {@code new ParameterizedTypeReference<List<Price>>() {}}, for example
+   * Sends a request and waits for a reply of a generic type.
+   * @param answer for example {@code new ParameterizedTypeReference<List<Price>>() {}}
    */
-  @SuppressWarnings("unchecked") // the converter knows the whole type
+  @SuppressWarnings("unchecked") // the converter knows the full generic type
   public <T> T request(Object payload, ParameterizedTypeReference<T> answer, Duration patience) {
     return (T) template.request(with(payload), new AnswerType(answer.getType()), patience);
   }
 
-  /** Whole, and apart from this one, which may be sent again. */
+  /**
+   * Builds the complete message on a copy, because this builder may be sent again.
+   */
   private MessageDraft with(@Nullable Object payload) {
     if (payload == null) {
       throw new IllegalArgumentException("a message needs a payload, not null");
@@ -188,7 +206,9 @@ public final class OutgoingMessage {
         null);
   }
 
-  /** What was said of this message counts more. */
+  /**
+   * Adds the attributes that are not set yet; those set on this builder take precedence.
+   */
   private void addUnsaid(SentHeaders others) {
     others.properties().forEach(headers::putIfAbsent);
     tag = tag == null ? others.tag() : tag;

@@ -9,19 +9,17 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.support.GenericMessage;
 
 /**
- * Makes the list that a method takes of several messages. Thread-safe.
- *
+ * Builds the list argument of a batch listener. Thread-safe.
  * @param template converts payloads
- * @param element what the list is of
- * @param withHeaders whether each payload is to be in a Spring message
+ * @param element the element type of the list
+ * @param withHeaders whether each payload is wrapped in a Spring message
  */
 record PayloadList(
     Supplier<EscrowTemplate> template, MethodParameter element, boolean withHeaders) {
 
   /**
-   * For a method with such a parameter.
-   *
-   * @throws SetupException if it has none
+   * Creates the builder for a method's list parameter.
+   * @throws SetupException if the method has no such parameter
    */
   static PayloadList of(Method method, Supplier<EscrowTemplate> template) {
     for (int i = 0; i < method.getParameterCount(); i++) {

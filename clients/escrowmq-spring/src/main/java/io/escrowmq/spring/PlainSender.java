@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
-/** Sends outside of transactions. Thread-safe. */
+/**
+ * Sends messages outside transactions. Thread-safe.
+ */
 record PlainSender(SharedClient client) {
 
   SendReceipt send(MessageDraft draft) {
@@ -18,7 +20,9 @@ record PlainSender(SharedClient client) {
     }
   }
 
-  /** Waits only while too many messages are unanswered. */
+  /**
+   * Blocks only while too many messages are unacknowledged.
+   */
   CompletableFuture<SendReceipt> sendAsync(MessageDraft draft) {
     CompletableFuture<SendReceipt> stored = new CompletableFuture<>();
     try {
@@ -37,10 +41,8 @@ record PlainSender(SharedClient client) {
   }
 
   /**
-   * Sends messages of a transaction that has ended, so that nothing else can fail with them. While
-   * no server takes a connection, only the first one waits for it.
-   *
-   * @param lost hears of each that is not known to be stored
+   * Sends the messages of a completed transaction, which can no longer be failed. While no server accepts connections, only the first message waits for one.
+   * @param lost notified of each message that is not known to be stored
    */
   void sendLate(List<MessageDraft> drafts, BiConsumer<MessageDraft, SendFailedException> lost) {
     ClientException outage = null;

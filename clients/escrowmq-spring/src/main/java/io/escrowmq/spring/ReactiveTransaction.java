@@ -3,7 +3,9 @@ package io.escrowmq.spring;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.reactive.TransactionContext;
 
-/** The reactive transaction that the code on this thread works for, see {@link ReactiveSends}. */
+/**
+ * The reactive transaction of the code that runs on this thread; see {@link ReactiveSends}.
+ */
 final class ReactiveTransaction {
 
   private static final ThreadLocal<@Nullable TransactionContext> CURRENT = new ThreadLocal<>();
@@ -22,7 +24,9 @@ final class ReactiveTransaction {
     CURRENT.remove();
   }
 
-  /** False in the callbacks after its end. */
+  /**
+   * Returns false in after-completion callbacks.
+   */
   static boolean isActive() {
     TransactionContext context = CURRENT.get();
     return context != null

@@ -1,12 +1,11 @@
 package io.escrowmq.spring;
 
 /**
- * A listener failed on a message.
- *
- * @param group the listener's
- * @param attempt the first delivery is 1
- * @param failure what the method threw
- * @param usual what happens if nobody decides otherwise
+ * Describes a listener's failure on a message.
+ * @param group the listener's group
+ * @param attempt the delivery number, starting at 1
+ * @param failure the exception that the method threw
+ * @param usual the next step that applies by default
  */
 public record ReceiveError(
     String group, IncomingMessage message, int attempt, Exception failure, NextStep usual) {}

@@ -1,12 +1,13 @@
 package io.escrowmq.spring;
 
 /**
- * Decides what becomes of a message on which a listener failed. Called after the listener's
- * transaction was rolled back; if it fails itself, the usual happens. Thread-safe.
+ * Decides the next step for a message on which a listener failed. Called after the listener's transaction has rolled back. If the handler itself fails, the default step applies. Thread-safe.
  */
 @FunctionalInterface
 public interface ReceiveErrorHandler {
 
-  /** What happens next; {@link ReceiveError#usual} is what would happen without this bean. */
+  /**
+   * Returns the next step; {@link ReceiveError#usual} is the step that would apply without this bean.
+   */
   NextStep handle(ReceiveError error);
 }

@@ -5,18 +5,16 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands around every call of a listener, outside its transaction: for what a thread has to know,
- * such as the tenant. All beans of this type are asked, in their order. Thread-safe.
+ * Wraps every call of a listener, outside its transaction, for example to set thread-local state such as the tenant. All beans of this type are applied, in their order. Thread-safe.
  */
 @FunctionalInterface
 public interface ReceiveInterceptor {
 
   /**
-   * Has the listener called.
-   *
-   * @param messages one, or those of a batch
-   * @param listener the next interceptor, or the listener; passes on what that throws
-   * @return what the method returns. Whoever does not call it has the messages count as worked on
+   * Wraps a call of the listener.
+   * @param messages one message, or the messages of a batch
+   * @param listener the next interceptor, or the listener, whose exceptions it rethrows
+   * @return the result of the method. If the interceptor does not call the listener, the messages count as processed
    */
   @Nullable Object intercept(
       String group, List<IncomingMessage> messages, Callable<@Nullable Object> listener)

@@ -18,8 +18,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Serves an application's {@link SagaStep} methods and {@link Saga} beans while it runs: started
- * last, stopped first.
+ * Serves the application's {@link SagaStep} methods and {@link Saga} beans while the application runs. It starts last and stops first.
  */
 public final class SagaServices implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(SagaServices.class);
@@ -27,22 +26,26 @@ public final class SagaServices implements SmartLifecycle {
   private final ConfigurableListableBeanFactory beans;
   private final TablePolicy createsTables;
 
-  /** By what they serve, in words. */
+  /**
+   * The subscriptions, keyed by a description of the step or saga.
+   */
   private final Map<String, io.escrowmq.light.Subscription> running = new ConcurrentSkipListMap<>();
 
-  /** Whether the application may make tables in a database. */
+  /**
+   * Decides whether the application may create tables in a database.
+   */
   @FunctionalInterface
   public interface TablePolicy {
-    /** Asked once, at the start. */
+    /**
+     * Called once, at startup.
+     */
     boolean allows(BusinessDatabase database) throws SQLException;
   }
 
   /**
-   * Asks for nothing before it starts.
-   *
-   * @param beans have an {@link Outbox} and a {@link SagaJson}, and an {@link OnceInDatabase} if
-   *     there is a database
-   * @param createsTables whether {@code escrow_step} is made where it is missing
+   * Creates the service. No bean is resolved before it starts.
+   * @param beans must contain an {@link Outbox} and a {@link SagaJson}, and an {@link OnceInDatabase} if there is a database
+   * @param createsTables whether {@code escrow_step} is created if it is missing
    */
   public SagaServices(ConfigurableListableBeanFactory beans, TablePolicy createsTables) {
     this.beans = beans;
@@ -98,7 +101,9 @@ public final class SagaServices implements SmartLifecycle {
     };
   }
 
-  /** Without the table steps fail, and the server tries them again. */
+  /**
+   * Without the table, steps fail and the server retries them.
+   */
   private void prepare(BusinessDatabase database) {
     try {
       if (createsTables.allows(database)) {
@@ -114,12 +119,16 @@ public final class SagaServices implements SmartLifecycle {
     }
   }
 
-  /** Whether a {@link SagaStep} method of this application works on the step's commands. */
+  /**
+   * Returns whether a {@link SagaStep} method of this application handles the step's commands.
+   */
   public boolean serves(String step) {
     return running.containsKey("step " + step);
   }
 
-  /** Why steps or sagas get no commands, one line each; empty if all is well. */
+  /**
+   * Returns the reasons why steps or sagas receive no commands, one line each; empty if all are healthy.
+   */
   public List<String> troubles() {
     return running.entrySet().stream()
         .flatMap(one ->
@@ -127,7 +136,9 @@ public final class SagaServices implements SmartLifecycle {
         .toList();
   }
 
-  /** Waits for the commands that are worked on. */
+  /**
+   * Waits for the commands in progress.
+   */
   @Override
   public synchronized void stop() {
     running.values().forEach(Wire::beginToClose);

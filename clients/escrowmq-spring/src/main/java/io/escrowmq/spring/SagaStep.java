@@ -11,35 +11,48 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * A method that does a step of sagas. Its first parameter is the command; another may be a {@link
- * StepCall}. What it returns is its answer. It runs in a transaction with a row of the table {@code
- * escrow_step}, so its effects in that database happen once. It throws {@link StepRefused} to say
- * no; after any other exception it is tried again.
+ * Marks a method that executes a saga step. The first parameter is the command; another may be a {@link StepCall}. The return value is the step's result. The method runs in a transaction with a row of the table {@code escrow_step}, so its effects in that database happen exactly once. It throws {@link StepRefused} to reject the command; after any other exception it is retried.
  */
 @Documented
 @Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface SagaStep {
-  /** The name of the step, and so of its topic and its consumer group. */
+  /**
+   * The name of the step, which is also its topic and its consumer group.
+   */
   String value();
 
-  /** How it is taken back. */
+  /**
+   * How the step is undone.
+   */
   Undoing undo() default Undoing.BY_METHOD;
 
-  /** True if its effect is not in the database: see {@link Step#outside}. */
+  /**
+   * Whether the step's effect is outside the database; see {@link Step#outside}.
+   */
   boolean outside() default false;
 
-  /** How many commands an instance works on at a time. */
+  /**
+   * The number of commands that an instance processes concurrently.
+   */
   int concurrency() default 8;
 
-  /** How a step is taken back. */
+  /**
+   * How a step is undone.
+   */
   enum Undoing {
-    /** By the method that has {@link Undo} with its name. */
+    /**
+     * By the {@link Undo} method with the step's name.
+     */
     BY_METHOD,
-    /** Its effect may stay when the saga turns back. */
+    /**
+     * The step's effect may remain when the saga is rolled back.
+     */
     NOTHING,
-    /** It is the pivot or comes after it, and refuses a saga that has it elsewhere. */
+    /**
+     * The step is the pivot or follows it, and rejects a saga that places it earlier.
+     */
     IMPOSSIBLE
   }
 }

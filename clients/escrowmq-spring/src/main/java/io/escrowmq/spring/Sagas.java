@@ -7,29 +7,31 @@ import io.escrowmq.saga.SagaJson;
 import java.util.function.Supplier;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Starts sagas. Within a transaction a saga begins exactly if that commits. Thread-safe. */
+/**
+ * Starts sagas. Within a transaction, a saga starts if and only if the transaction commits. Thread-safe.
+ */
 public class Sagas {
   private final Supplier<EscrowTemplate> template;
   private final Supplier<SagaJson> json;
 
-  /** Over a template, whose interceptors see the starts. Asks for nothing before the first one. */
+  /**
+   * Creates an instance that sends through a template, whose interceptors see the start messages. No supplier is called before the first start.
+   */
   public Sagas(Supplier<EscrowTemplate> template, Supplier<SagaJson> json) {
     this.template = template;
     this.json = json;
   }
 
   /**
-   * Starts one.
-   *
-   * @param key tells it from others with its name: 1 to 255 characters, such as the number of the
-   *     order
+   * Starts a saga.
+   * @param key distinguishes this saga from others of the same name: 1 to 255 characters, for example the order number
    * @throws IllegalArgumentException if the key or a command is too long
-   * @throws SendFailedException as {@link EscrowTemplate#send}
+   * @throws SendFailedException see {@link EscrowTemplate#send}
    */
   public <T> void start(Saga<T> saga, String key, T input) {
     OutgoingMessage start = template.get().to(Saga.TOPIC);
-    // By an ordering key a repetition comes to the broker that knows the first start. A transaction
-    // has its broker already.
+    // The ordering key routes a duplicate start to the broker that knows the first one. A
+    // transaction is already bound to a broker.
     if (!TransactionSynchronizationManager.isActualTransactionActive()) {
       start = start.orderingKey(key);
     }

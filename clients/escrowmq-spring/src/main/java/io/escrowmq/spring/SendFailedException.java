@@ -1,6 +1,8 @@
 package io.escrowmq.spring;
 
-/** A message is not known to be stored, or has no answer. */
+/**
+ * Thrown when a message is not known to be stored, or a request receives no reply.
+ */
 public class SendFailedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

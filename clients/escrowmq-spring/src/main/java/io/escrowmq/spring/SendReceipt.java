@@ -4,20 +4,17 @@ import io.escrowmq.light.Sent;
 import java.util.Optional;
 
 /**
- * What is known of a message when it has been sent.
- *
- * @param messageId what listeners get as {@code messageId}, and what a search on the servers finds
- * @param place where the message is stored. Empty within a transaction, because it has no place
- *     before the commit, and before its time of delivery
+ * The result of a send.
+ * @param messageId the id that listeners receive as {@code messageId}, and by which the servers can find the message
+ * @param place where the message is stored. Empty within a transaction and for a delayed message, because a message has no location before the commit or its delivery time
  */
 public record SendReceipt(String messageId, Optional<Place> place) {
 
   /**
-   * The place of a message.
-   *
-   * @param broker name of the broker
-   * @param queue number of the topic's queue there
-   * @param offset the message's number in that queue
+   * The location of a message.
+   * @param broker the name of the broker
+   * @param queue the number of the topic's queue on that broker
+   * @param offset the message's offset in that queue
    */
   public record Place(String broker, int queue, long offset) {}
 

@@ -13,24 +13,25 @@ import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * Headers of a Spring message as properties of one that is sent: texts and what has a short text.
- * What only this process understands, such as a channel for answers, stays here, and so does what a
- * server says of a message that was received.
- *
+ * The headers of a Spring message as properties of an outgoing message: strings, and values with a short string form. Process-local headers, such as a reply channel, are not sent, nor are the properties that a server set on a received message.
  * @param tag the header {@code TAGS}, as a listener reads it
  * @param keys the header {@code KEYS}, likewise
- * @param properties all others
+ * @param properties all other headers
  */
 record SentHeaders(@Nullable String tag, List<String> keys, Map<String, String> properties) {
 
-  /** What listeners take for granted: one for texts would refuse JSON that is called so. */
+  /**
+   * The content types that listeners assume and that are not sent, because a listener for strings would reject JSON that is labelled as such.
+   */
   private static final List<MimeType> PLAIN_TYPES =
       List.of(
           MimeTypeUtils.APPLICATION_OCTET_STREAM,
           MimeTypeUtils.TEXT_PLAIN,
           MimeTypeUtils.APPLICATION_JSON);
 
-  /** Of a message that a converter made: without the type of its content, if that is plain. */
+  /**
+   * Returns the headers of a converted message, without its content type if that is a plain one.
+   */
   static SentHeaders ofConverter(Message<?> converted) {
     SentHeaders all = of(converted);
     Object type = converted.getHeaders().get(MessageHeaders.CONTENT_TYPE);

@@ -8,9 +8,8 @@ import org.springframework.messaging.converter.MessageConversionException;
 import org.springframework.messaging.converter.MessageConverter;
 
 /**
- * What a converter makes of a payload.
- *
- * @param headers those that it wants to see when it reads the bytes
+ * The result of converting a payload.
+ * @param headers the headers that the converter needs to read the bytes back
  */
 record SentPayload(ByteBuffer body, SentHeaders headers) {
 

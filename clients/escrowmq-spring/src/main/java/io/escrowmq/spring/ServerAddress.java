@@ -3,12 +3,11 @@ package io.escrowmq.spring;
 import java.util.regex.Pattern;
 
 /**
- * Where the servers are, and who this application is to them.
- *
- * @param servers {@code host:port}, several separated by semicolons or commas
- * @param user empty if the servers ask nobody who they are
- * @param secret the user's
- * @param tls whether connections are encrypted, and servers have to show a certificate
+ * The addresses of the servers, and this application's credentials.
+ * @param servers {@code host:port}, or several separated by semicolons or commas
+ * @param user empty if the servers do not require authentication
+ * @param secret the user's secret
+ * @param tls whether connections use TLS, with verification of the server's certificate
  */
 public record ServerAddress(String servers, String user, String secret, boolean tls) {
 
@@ -25,17 +24,23 @@ public record ServerAddress(String servers, String user, String secret, boolean 
     }
   }
 
-  /** Without encryption. */
+  /**
+   * Creates an address without TLS.
+   */
   public ServerAddress(String servers, String user, String secret) {
     this(servers, user, secret, false);
   }
 
-  /** Servers that ask nobody who they are. */
+  /**
+   * Returns the address of servers that do not require authentication.
+   */
   public static ServerAddress of(String servers) {
     return new ServerAddress(servers, "", "");
   }
 
-  /** Without the secret. */
+  /**
+   * Omits the secret.
+   */
   @Override
   public String toString() {
     return servers + (user.isEmpty() ? "" : " as " + user);

@@ -25,8 +25,7 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out why encrypted connections do not come about, and says what to do about it. Trusts whom
- * the client trusts.
+ * Diagnoses why TLS connections fail, and suggests a remedy. Uses the same trust store as the client.
  */
 public final class ServerCertificates {
 
@@ -37,10 +36,8 @@ public final class ServerCertificates {
   private ServerCertificates() {}
 
   /**
-   * Asks the servers for their certificates, which takes a few seconds if they do not answer.
-   *
-   * @return why this application refuses the first one that it does not accept, and what to do;
-   *     empty if there is none, if connections are not encrypted and if no server answers
+   * Fetches the servers' certificates, which takes a few seconds if the servers do not respond.
+   * @return the reason and the remedy for the first certificate that this application rejects; empty if none is rejected, TLS is off, or no server responds
    */
   public static Optional<String> refusal(ServerAddress address) {
     if (!address.tls() || SystemTls.trustsEverybody()) {
@@ -57,8 +54,7 @@ public final class ServerCertificates {
   }
 
   /**
-   * Trusted certificates that have expired, a sentence each. Connections may still come about,
-   * until a server shows a certificate of the renewed authority.
+   * Returns one sentence for each trusted certificate that has expired. Connections may still succeed until a server presents a certificate from the renewed authority.
    */
   public static List<String> outdated() {
     if (!SystemTls.hasTruststore()) {
@@ -90,7 +86,7 @@ public final class ServerCertificates {
         encrypted.startHandshake();
       }
     } catch (IOException | IllegalArgumentException | GeneralSecurityException e) {
-      // Whatever else is wrong, the client finds it too and says it.
+      // The client detects and reports any other problem itself.
       return witness.refusal();
     }
     return Optional.empty();
@@ -113,7 +109,9 @@ public final class ServerCertificates {
         + certificate.getNotAfter().toInstant();
   }
 
-  /** Judges as the client does, and remembers why a certificate was refused. */
+  /**
+   * Verifies certificates like the client, and records why a certificate was rejected.
+   */
   private static final class Witness implements X509TrustManager {
 
     private final String server;
@@ -182,7 +180,9 @@ public final class ServerCertificates {
           : shown + " is refused: " + why.getMessage();
     }
 
-    /** Three ways to say it; the last two if a known authority has the same name. */
+    /**
+     * An unknown issuer is reported in three ways; the last two occur if a trusted authority has the same name.
+     */
     private static boolean isUnknownSigner(@Nullable Throwable why) {
       return why instanceof CertPathBuilderException
           || (why instanceof CertPathValidatorException refused

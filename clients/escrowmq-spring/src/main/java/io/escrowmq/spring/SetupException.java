@@ -1,6 +1,8 @@
 package io.escrowmq.spring;
 
-/** Something about the application is set up wrongly. Says what, and what to do. */
+/**
+ * Thrown when the application is misconfigured. It describes the problem and the remedy.
+ */
 public final class SetupException extends IllegalStateException {
 
   private static final long serialVersionUID = 1L;
@@ -8,16 +10,17 @@ public final class SetupException extends IllegalStateException {
   private final String remedy;
 
   /**
-   * An error of whoever wrote the application or its settings.
-   *
-   * @param remedy what to do, as a sentence
+   * Creates the exception for an error in the application's code or settings.
+   * @param remedy the remedy, as a sentence
    */
   public SetupException(String what, String remedy) {
     super(what);
     this.remedy = remedy;
   }
 
-  /** What to do. */
+  /**
+   * Returns the remedy.
+   */
   public String remedy() {
     return remedy;
   }
@@ -27,7 +30,9 @@ public final class SetupException extends IllegalStateException {
     return super.getMessage() + ". " + remedy;
   }
 
-  /** What is wrong, without the remedy. */
+  /**
+   * Returns the problem, without the remedy.
+   */
   public String what() {
     return String.valueOf(super.getMessage());
   }

@@ -8,10 +8,14 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** An application's one client, for sends and listeners. Starts when it is needed. Thread-safe. */
+/**
+ * The application's single client, shared by sends and listeners. Starts on first use. Thread-safe.
+ */
 final class SharedClient implements AutoCloseable {
 
-  /** Longer than a server needs to start again, or others to take over. */
+  /**
+   * Longer than a server restart or a failover takes.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(8);
 
   private final ServerAddress address;
@@ -21,9 +25,8 @@ final class SharedClient implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Connects to nobody yet.
-   *
-   * @param group names the application
+   * Creates the holder without connecting.
+   * @param group identifies the application
    */
   SharedClient(ServerAddress address, String group) {
     this.address = address;
@@ -74,7 +77,9 @@ final class SharedClient implements AutoCloseable {
     return address.tls() || SystemTls.isEnabled() ? settings.tls(SystemTls.context()) : settings;
   }
 
-  /** Waits for what is on its way. */
+  /**
+   * Waits for the requests in flight, and closes the client.
+   */
   @Override
   public void close() {
     EscrowClient running;

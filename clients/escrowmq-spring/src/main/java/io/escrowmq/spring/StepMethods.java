@@ -29,8 +29,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Makes steps of the methods with {@link SagaStep}, {@link Undo} and {@link Confirm}. For one
- * thread.
+ * Builds saga steps from the methods with {@link SagaStep}, {@link Undo} and {@link Confirm}. Not thread-safe.
  */
 final class StepMethods {
   private static final List<Class<? extends Annotation>> ANNOTATIONS =
@@ -41,7 +40,9 @@ final class StepMethods {
   private final Map<String, Found> confirmations = new TreeMap<>();
 
   private record Found(Object bean, Method declared, Method callable) {
-    /** Those of its parameters that get JSON. */
+    /**
+     * Returns the types of the parameters that are read from JSON.
+     */
     List<Type> payloads() {
       return IntStream.range(0, declared.getParameterCount())
           .filter(i -> declared.getParameterTypes()[i] != StepCall.class)
@@ -69,7 +70,9 @@ final class StepMethods {
     }
   }
 
-  /** Looks through all singletons; lazy ones that have such methods are made. */
+  /**
+   * Scans all singletons; lazy ones with such methods are created.
+   */
   StepMethods(ConfigurableListableBeanFactory beans) {
     for (String name : beans.getBeanNamesForType(Object.class, false, false)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
@@ -133,7 +136,9 @@ final class StepMethods {
         || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
   }
 
-  /** Throws {@link SetupException} if the methods of one do not go together. */
+  /**
+   * Returns the steps. Throws {@link SetupException} if the methods of a step are inconsistent.
+   */
   List<Step<Object, Object>> steps() {
     for (Map<String, Found> sequels : List.of(undos, confirmations)) {
       sequels.forEach((name, found) -> {
@@ -188,7 +193,9 @@ final class StepMethods {
     return (said.outside() ? step.outside() : step).concurrency(said.concurrency());
   }
 
-  /** Else it would first fail on the day when something has to be undone. */
+  /**
+   * Checks the parameter types at startup; otherwise the method would first fail when a step must be undone.
+   */
   private static void requireFitting(Found sequel, List<Type> given) {
     List<Type> wanted = sequel.payloads();
     for (int i = 0; i < wanted.size(); i++) {

@@ -7,20 +7,18 @@ import io.escrowmq.light.internal.Selection;
 import java.util.List;
 
 /**
- * An {@link EscrowListener} without placeholders.
- *
- * @param selections which messages of each topic
- * @param attempts what happens when the method fails
- * @param receives whether it does from the start
+ * The resolved attributes of an {@link EscrowListener}.
+ * @param selections the filter for each topic
+ * @param attempts the retry policy
+ * @param receives whether the listener starts automatically
  */
 record Subscription(
     List<Selection> selections, String group, Manner manner, Attempts attempts, boolean receives) {
 
   /**
-   * How messages come.
-   *
-   * @param concurrency calls at once
-   * @param batch most messages in one call
+   * How messages are delivered.
+   * @param concurrency the number of concurrent calls
+   * @param batch the maximum number of messages per call
    */
   record Manner(boolean ordered, boolean broadcast, int concurrency, int batch) {}
 
@@ -29,8 +27,7 @@ record Subscription(
   }
 
   /**
-   * By queue, so that instances with the official client can be in the group during an update, only
-   * failures count as attempts, and nothing waits for a lease when an instance dies.
+   * Consumes by queue, so that instances with the official client can share the group during an upgrade, only failures count as attempts, and no message waits for a lease when an instance crashes.
    */
   Listening listening() {
     Group.Manner how = manner.broadcast() ? Group.Manner.BROADCAST : Group.Manner.PULL;

@@ -10,17 +10,20 @@ import java.util.regex.Pattern;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
- * Reads what a developer wrote about a listener.
- *
- * @param resolve puts values in place of placeholders
- * @param defaults where the developer wrote nothing
+ * Reads and validates a listener's annotation.
+ * @param resolve replaces placeholders with their values
+ * @param defaults the values for attributes that are not set
  */
 record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaults) {
 
-  /** Of one that is not ordered. */
+  /**
+   * The default for an unordered listener.
+   */
   private static final int USUAL_ATTEMPTS = 16;
 
-  /** A server gives no more at once. */
+  /**
+   * The maximum that a server returns at once.
+   */
   private static final int LARGEST_BATCH = 1_024;
 
   private static final int MOST_THREADS = 1_024;
@@ -28,10 +31,14 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
   private static final String DEAD_LETTERS = "%DLQ%";
   private static final String DEAD_LETTERS_GROUP = "-dead-letters";
 
-  /** What every server takes as the name of a topic or a group. */
+  /**
+   * The topic and group names that every server accepts.
+   */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_|%-]+");
 
-  /** The listener's subscription. */
+  /**
+   * Returns the configuration of a listener.
+   */
   Subscription of(EscrowListener listener, Method method) {
     List<String> topics = words(listener.topic());
     if (topics.isEmpty()) {
@@ -72,7 +79,9 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
             : flag(resolved(listener.autoStartup()), method));
   }
 
-  /** That of a method for a listener's dead letters. */
+  /**
+   * Returns the configuration of a dead-letter listener.
+   */
   Subscription of(EscrowDeadLetters letters) {
     String group = resolved(letters.of());
     refuse(
@@ -88,7 +97,9 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
         defaults.autoStartup());
   }
 
-  /** A listener would wait for ever for a topic that nobody can send to. */
+  /**
+   * With an invalid name, a listener would wait forever for a topic that cannot exist.
+   */
   private static void checkName(String what, String name) {
     refuse(
         !NAME.matcher(name).matches(),
@@ -162,7 +173,7 @@ record SubscriptionReader(UnaryOperator<String> resolve, ListenerDefaults defaul
     refuse(
         pause.compareTo(Attempts.SHORTEST_PAUSE) < 0,
         "backOff of " + method + " has a pause of " + pause.toMillis() + " ms",
-        "A message comes again after a second or more.");
+        "The minimum delay before a redelivery is one second.");
   }
 
   private static Duration pause(String text, Method method) {

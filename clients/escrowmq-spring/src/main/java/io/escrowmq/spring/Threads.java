@@ -1,6 +1,8 @@
 package io.escrowmq.spring;
 
-/** Threads for work that is rare, so that none has to wait for it. */
+/**
+ * Starts a thread for each rare task, so that no thread has to wait idle for such tasks.
+ */
 final class Threads {
 
   private Threads() {}

@@ -9,7 +9,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The messages of one transaction. Used by its thread. */
+/**
+ * The messages of one transaction. Confined to the transaction's thread.
+ */
 final class TransactionMessages implements TransactionSynchronization {
 
   private static final Logger log = LoggerFactory.getLogger(TransactionMessages.class);
@@ -26,10 +28,9 @@ final class TransactionMessages implements TransactionSynchronization {
   private boolean completing;
 
   /**
-   * What was there when a savepoint was made.
-   *
-   * @param messages how many were sent
-   * @param held how many of them were held
+   * The state at the time of a savepoint.
+   * @param messages the number of messages sent
+   * @param held the number of those that were held
    */
   private record Savepoint(int messages, int held) {}
 
@@ -40,30 +41,30 @@ final class TransactionMessages implements TransactionSynchronization {
   }
 
   /**
-   * Nothing yet, for the transaction that is going on.
-   *
-   * @param key under which this is bound to the thread
+   * Registers an empty instance with the current transaction.
+   * @param key the key under which the instance is bound to the thread
    */
   static TransactionMessages begin(Object key, PlainSender plain, CommitPath path) {
     TransactionMessages begun = new TransactionMessages(key, plain, path);
     TransactionSynchronizationManager.registerSynchronization(begun);
     TransactionSynchronizationManager.bindResource(key, begun);
-    // For what the callbacks send that come after this one, or that is the first message of all.
+    // Covers messages from callbacks that run after this one, including the case where such a
+    // message is the first of the transaction.
     begun.transaction.ifPresent(it -> it.beforeEnd(begun::hold));
     return begun;
   }
 
   void add(MessageDraft message) {
     messages.add(message);
-    // Another callback before the commit sends too, or JPA calls a listener while it writes rows.
+    // Another before-commit callback is sending, or JPA is calling an entity listener during its
+    // flush.
     if (committing || transaction.map(CurrentTransaction::isCommitting).orElse(false)) {
       hold();
     }
   }
 
   /**
-   * Says also by which id listeners will know the message. Where the database gives it, that of all
-   * messages so far is done now, in their order.
+   * Adds a message and returns its id. If the database assigns ids, all earlier messages are held first, to preserve the order.
    */
   String addWithId(MessageDraft message) {
     boolean open = transaction.map(it -> !it.isOver()).orElse(!completing);
@@ -95,10 +96,11 @@ final class TransactionMessages implements TransactionSynchronization {
 
   @Override
   public void savepointRollback(Object savepoint) {
-    // Made before the first message, if it is not known.
+    // An unknown savepoint was created before the first message.
     Savepoint before = savepoints.getOrDefault(savepoint, new Savepoint(0, 0));
     messages.subList(before.messages(), messages.size()).clear();
-    // The database has dropped the rows of older messages too that were held since.
+    // The database has also dropped the rows of earlier messages that were held after the
+    // savepoint.
     heldMessages = before.held();
   }
 
@@ -108,7 +110,9 @@ final class TransactionMessages implements TransactionSynchronization {
     hold();
   }
 
-  /** What comes from here on only a watched transaction can take. */
+  /**
+   * From here on, messages can join only a watched transaction.
+   */
   @Override
   public void beforeCompletion() {
     committing = false;
@@ -120,7 +124,7 @@ final class TransactionMessages implements TransactionSynchronization {
     TransactionSynchronizationManager.unbindResourceIfPossible(key);
     if (status == STATUS_COMMITTED) {
       held.forEach(CommitPath.Held::committed);
-      // What a callback after the commit sent.
+      // Sends the messages that an after-commit callback added.
       plain.sendLate(
           unheld(),
           (message, why) ->
@@ -128,7 +132,7 @@ final class TransactionMessages implements TransactionSynchronization {
     } else if (status == STATUS_ROLLED_BACK) {
       held.forEach(CommitPath.Held::rolledBack);
     }
-    // Else nobody knows: the server asks.
+    // Otherwise the outcome is unknown, and the server checks back.
   }
 
   private void hold() {

@@ -1,13 +1,23 @@
 package io.escrowmq.spring;
 
-/** How a message becomes a part of a transaction of the application's database. */
+/**
+ * How a message joins a transaction of the application's database.
+ */
 public enum TransactionMode {
-  /** The first of {@link #ENQUEUE} and {@link #HALF} that the database is ready for. */
+  /**
+   * The first of {@link #ENQUEUE} and {@link #HALF} that the database supports.
+   */
   AUTO,
-  /** A row in the same commit, by the function {@code escrowmq_send} of PostgreSQL. */
+  /**
+   * The message is a row in the same commit, inserted by the PostgreSQL function {@code escrowmq_send}.
+   */
   ENQUEUE,
-  /** Held by the server until the commit, with a row of the table {@code escrow_tx}. */
+  /**
+   * The server holds the message until the commit, and a row of the table {@code escrow_tx} records the outcome.
+   */
   HALF,
-  /** Sent after the commit: lost if the application dies in between. */
+  /**
+   * The message is sent after the commit, and is lost if the application crashes in between.
+   */
   AFTER_COMMIT
 }

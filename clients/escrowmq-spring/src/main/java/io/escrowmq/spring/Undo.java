@@ -9,9 +9,7 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * A method that takes the effect of a {@link SagaStep} back, in a transaction as that has. It gets
- * the command, and if it has parameters for them, the step's answer and a {@link StepCall}. It
- * cannot refuse: it is tried until it succeeds.
+ * Marks a method that compensates a {@link SagaStep}, in a transaction like the step's. It receives the command and, if it has parameters for them, the step's result and a {@link StepCall}. It cannot reject the command: it is retried until it succeeds.
  */
 @Documented
 @Reflective(ListenerHints.class)

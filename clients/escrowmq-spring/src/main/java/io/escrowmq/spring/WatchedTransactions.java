@@ -15,23 +15,22 @@ import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Has the application's transaction managers tell when a transaction begins and when it commits. So
- * a message is known to belong to a transaction of the right database, and one that is sent while
- * the transaction commits is still a part of it. The starter declares it; an application without
- * Spring Boot does that by a static {@code @Bean} method.
+ * Registers listeners with the application's transaction managers, which report when a transaction begins and commits. This verifies that a message joins a transaction of the right database, and lets a message that is sent during the commit still join the transaction. The starter declares this bean; an application without Spring Boot declares it in a static {@code @Bean} method.
  */
 public final class WatchedTransactions implements BeanPostProcessor {
 
   private static final String JTA = "org.springframework.transaction.jta.JtaTransactionManager";
 
-  /** For all managers of an application. */
+  /**
+   * Creates the post-processor for all transaction managers of an application.
+   */
   public WatchedTransactions() {}
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
     if (bean instanceof ConfigurableTransactionManager manager
         && bean instanceof PlatformTransactionManager) {
-      // Somebody may have given it a list that cannot grow.
+      // The existing list may be unmodifiable.
       List<TransactionExecutionListener> listeners =
           new ArrayList<>(manager.getTransactionExecutionListeners());
       listeners.add(new Watch(isGlobal(bean.getClass())));
@@ -40,7 +39,9 @@ public final class WatchedTransactions implements BeanPostProcessor {
     return bean;
   }
 
-  /** By its name: the class needs an interface that most applications lack. */
+  /**
+   * Compares by name, because loading the class needs an interface that most applications lack.
+   */
   static boolean isGlobal(Class<?> manager) {
     for (Class<?> type = manager; type != null; type = type.getSuperclass()) {
       if (type.getName().equals(JTA)) {
@@ -50,10 +51,14 @@ public final class WatchedTransactions implements BeanPostProcessor {
     return false;
   }
 
-  /** Of one manager, for all threads. */
+  /**
+   * The listener of one manager, shared by all threads.
+   */
   private record Watch(boolean global) implements TransactionExecutionListener {
 
-    /** Remembers what belongs to an outer transaction, of another manager. */
+    /**
+     * Records the resources that belong to an outer transaction of another manager.
+     */
     @Override
     public void beforeBegin(TransactionExecution transaction) {
       if (begins(transaction)) {
@@ -81,7 +86,9 @@ public final class WatchedTransactions implements BeanPostProcessor {
       }
     }
 
-    /** Behind all callbacks, whose failures Spring only logs in part. */
+    /**
+     * Runs after all synchronization callbacks, some of whose failures Spring only logs.
+     */
     @Override
     public void beforeCommit(TransactionExecution transaction) {
       if (transaction.isNewTransaction()) {
@@ -95,7 +102,9 @@ public final class WatchedTransactions implements BeanPostProcessor {
       return bound;
     }
 
-    /** Not so for savepoints. */
+    /**
+     * Returns false for savepoints.
+     */
     private static boolean begins(TransactionExecution transaction) {
       return transaction.isNewTransaction();
     }

@@ -1,6 +1,5 @@
 /**
- * Messages in Spring applications: {@link io.escrowmq.spring.EscrowTemplate} sends them with the
- * transaction, {@link io.escrowmq.spring.EscrowListener} receives them.
+ * Messaging for Spring applications: {@link io.escrowmq.spring.EscrowTemplate} sends messages with the transaction, and {@link io.escrowmq.spring.EscrowListener} receives them.
  */
 @NullMarked
 package io.escrowmq.spring;

@@ -7,28 +7,32 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * Makes one value of all events of a key, or of a window. Each takes the name of a store, which is
- * like that of an application, unique in the topology, and the same in later versions.
+ * Aggregates all events of a key, or of a window, into one value. Each method takes a store name, which follows the rules for application names, must be unique in the topology, and must stay the same in later versions of the topology.
  */
 public sealed interface Aggregates<K, V> permits Keyed, Windowed, Aggregating {
   Table<K, Long> count(String store);
 
-  /** A sum beyond 64 bits fails the event. */
+  /**
+   * Sums a number from each event. An event that makes the sum overflow 64 bits fails.
+   */
   Table<K, Long> sum(String store, ToLongFunction<V> number);
 
-  /** In floating point: not for money. */
+  /**
+   * Averages a number from each event. Uses floating point, so it is not suitable for money.
+   */
   Table<K, Double> average(String store, ToDoubleFunction<V> number);
 
   Table<K, V> min(String store, Comparator<V> order);
 
   Table<K, V> max(String store, Comparator<V> order);
 
-  /** In trailing and session windows it also gets its own results, so it has to be associative. */
+  /**
+   * Combines the events pairwise. In trailing and session windows the function also receives its own results, so it must be associative.
+   */
   Table<K, V> reduce(String store, BinaryOperator<V> combine);
 
   /**
-   * Trailing and session windows keep their events for it, and add them in the order of their
-   * times.
+   * Adds each event to an accumulator. Trailing and session windows store their events for this aggregate, and add them in event-time order.
    */
   <A> Table<K, A> aggregate(String store, A first, BiFunction<A, V, A> add, Format<A> values);
 }

@@ -6,7 +6,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/** The aggregates, for whoever can keep a {@link Fold} in a store. */
+/**
+ * Implements the aggregates for any node that can maintain a {@link Fold} in a store.
+ */
 abstract sealed class Aggregating<K, V> implements Aggregates<K, V>
     permits KeyedNode, WindowedNode {
 

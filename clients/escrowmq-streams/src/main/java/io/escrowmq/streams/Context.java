@@ -3,20 +3,27 @@ package io.escrowmq.streams;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Processor} may do about its key; only during the call that got it. */
+/**
+ * The operations that a {@link Processor} may perform on its current key. Valid only during the call that received the context.
+ */
 public interface Context<S, R> {
-  /** A copy: a change counts only when it is set. Null if there is none. */
+  /**
+   * Returns a copy of the key's state, or null if there is none. A change to the copy takes effect only when it is set as the state.
+   */
   @Nullable S state();
 
-  /** At most 256 KiB when it is encoded; null deletes it. Timers stay. */
+  /**
+   * Sets the key's state, which may have at most 256 KiB when encoded. Null deletes the state but keeps the key's timers.
+   */
   void state(@Nullable S next);
 
-  /** When the event happened, or the timer was due. */
+  /**
+   * Returns the event time, or the timer's due time.
+   */
   Instant time();
 
   /**
-   * Has {@link Processor#timer} called once for this millisecond of event time, however often it is
-   * asked for. A timer may only ask for a later one.
+   * Schedules one call of {@link Processor#timer} for this millisecond of event time, however often it is requested. A timer callback may only schedule a later timer.
    */
   void wake(Instant due);
 

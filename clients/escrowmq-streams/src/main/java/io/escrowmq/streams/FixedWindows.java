@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Windows whose bounds do not depend on events. A slot is a window's end and start. */
+/**
+ * Windows whose bounds do not depend on the events. Each slot is identified by a window's end and start.
+ */
 record FixedWindows<V>(WindowRules rules, Fold<V, ?> fold) implements WindowKeeper<V> {
 
   @Override

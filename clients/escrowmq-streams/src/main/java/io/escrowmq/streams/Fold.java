@@ -17,11 +17,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one result of many events. What it has so far is bytes, which are stored as they are
- * ({@code docs/formats/streams.md}).
- *
- * @param kind brokers compare it with what is stored, so it must never change
- * @param merge of parts in the order of their times; null if parts cannot be merged
+ * Aggregates many events into one result. The accumulator is a byte array that is stored unchanged ({@code docs/formats/streams.md}).
+ * @param kind the aggregate's kind; brokers compare it with the stored kind, so it must never change
+ * @param merge merges partial accumulators given in event-time order; null if they cannot be merged
  */
 record Fold<V, R>(
     String kind,
@@ -30,7 +28,9 @@ record Fold<V, R>(
     Function<byte[], R> result,
     Format<R> format) {
 
-  /** Adds an event to what there is, if anything. */
+  /**
+   * Adds an event to the accumulator, which is null for the first event.
+   */
   interface Adder<V> {
     byte[] add(byte @Nullable [] sofar, V value, long timeMs);
   }
@@ -78,7 +78,7 @@ record Fold<V, R>(
 
   private static byte[] bytes(long count, double total) {
     if (!Double.isFinite(total)) {
-      throw new IllegalArgumentException("an average cannot take " + total);
+      throw new IllegalArgumentException("the sum for an average must be finite, but is " + total);
     }
     return ByteBuffer.allocate(2 * Long.BYTES).putLong(count).putDouble(total).array();
   }
@@ -101,7 +101,7 @@ record Fold<V, R>(
   }
 
   static <V, A> Fold<V, A> aggregate(A first, BiFunction<A, V, A> add, Format<A> values) {
-    // Each key begins with a copy: a function may change what it gets.
+    // Each key starts with its own copy, because the function may modify its argument.
     byte[] nothing = values.encode(first);
     Function<byte[], A> read = bytes -> Formats.decoded(values, bytes);
     Adder<V> adder =
@@ -113,7 +113,9 @@ record Fold<V, R>(
     return new Fold<>("aggregate", adder, null, read, values);
   }
 
-  /** The same for windows that grow together: if parts cannot be merged, it keeps the events. */
+  /**
+   * Returns a variant for windows that are merged. If partial accumulators cannot be merged, the variant stores the events instead.
+   */
   Fold<V, R> mergeable(Format<V> events) {
     if (merge != null) {
       return this;

@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The formats that need no library. */
+/**
+ * The formats that need no library.
+ */
 final class Formats {
   static final Format<String> TEXT = new OfFunctions<>(Formats::utf8, Formats::text);
   static final Format<Long> LONGS =
@@ -38,12 +40,14 @@ final class Formats {
     String text = new String(bytes, UTF_8);
     if (text.indexOf('\uFFFD') >= 0 && !Arrays.equals(utf8(text), bytes)) {
       throw new IllegalArgumentException(
-          "the bytes are no UTF-8, but perhaps UTF-16 or a code page: have their sender use UTF-8");
+          "the bytes are not UTF-8, but perhaps UTF-16 or a code page: have the sender use" + " UTF-8");
     }
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
-  /** Refuses what a function or a format of the application left out. */
+  /**
+   * Rejects a null result of an application's function or format.
+   */
   static <V> V present(@Nullable V value, String what) {
     if (value == null) {
       throw new IllegalArgumentException(what + " is null");
@@ -52,6 +56,6 @@ final class Formats {
   }
 
   static <V> V decoded(Format<V> format, byte[] bytes) {
-    return present(format.decode(bytes), "what the format has read");
+    return present(format.decode(bytes), "the value that the format decoded");
   }
 }

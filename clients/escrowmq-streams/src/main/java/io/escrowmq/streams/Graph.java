@@ -23,7 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
-/** A topology while it is built. */
+/**
+ * A topology under construction.
+ */
 final class Graph implements Topology {
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|%-]{1,127}");
 
@@ -33,15 +35,21 @@ final class Graph implements Topology {
   private final Set<String> outputs = new LinkedHashSet<>();
   private final Map<String, Plan.Step> named = new LinkedHashMap<>();
 
-  /** Each is a {@link Partitioning}, or a {@link Program.Timed}. */
+  /**
+   * Each element is a {@link Partitioning} or a {@link Program.Timed}.
+   */
   private final List<Object> steps = new ArrayList<>();
 
-  /** For each topic, the step that gives its events their time where keys are concerned. */
+  /**
+   * For each topic, the step that assigns the event time with which its events reach keyed steps.
+   */
   private final Map<String, Node> clocks = new ConcurrentHashMap<>();
 
   private volatile boolean started;
 
-  /** A topic that is read. */
+  /**
+   * An input topic.
+   */
   record Reading(Node node, Format<?> values, Program.Sink<byte[]> sink, boolean isTable) {}
 
   Graph(String application) {
@@ -51,7 +59,7 @@ final class Graph implements Topology {
   private static String checkedName(String what, String name) {
     if (!Plan.NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "the name of %s has 1 to 48 letters, digits, - and _, not '%s'".formatted(what, name));
+          "the name of %s must have 1 to 48 letters, digits, - and _, not '%s'".formatted(what, name));
     }
     return name;
   }
@@ -59,12 +67,14 @@ final class Graph implements Topology {
   private static String checkedTopic(String topic) {
     if (!TOPIC.matcher(topic).matches()) {
       throw new IllegalArgumentException(
-          "the name of a topic has 1 to 127 letters, digits, -, _, | and %, not '" + topic + "'");
+          "the name of a topic must have 1 to 127 letters, digits, -, _, | and %, not '" + topic + "'");
     }
     return topic;
   }
 
-  /** A name for a step that the application has not named, the same in each version. */
+  /**
+   * Generates a name for an unnamed step that is stable across versions of the topology.
+   */
   static String nameOf(String kind, String about) {
     String plain = kind + "-" + about;
     if (Plan.NAME.matcher(plain).matches()) {
@@ -126,7 +136,9 @@ final class Graph implements Topology {
     return table;
   }
 
-  /** Written anew: an event's key has to meet it, however it was spelt. */
+  /**
+   * Re-encodes the table's key, so that it equals an event's key however the producer formatted it.
+   */
   private static <K> Key keyOf(Work work, Format<K> keys) {
     if (work.orderingKey().isEmpty()) {
       throw new IllegalArgumentException(
@@ -138,7 +150,7 @@ final class Graph implements Topology {
   private void read(String topic, Reading reading) {
     if (sources.putIfAbsent(topic, reading) != null) {
       throw new IllegalArgumentException(
-          "topic " + topic + " is read already; let several steps follow that stream or table");
+          "topic " + topic + " is read already; attach several steps to the existing stream or table");
     }
   }
 
@@ -158,7 +170,7 @@ final class Graph implements Topology {
   void requireOwn(Graph other) {
     if (!equals(other)) {
       throw new IllegalArgumentException(
-          "that belongs to topology " + other.application + ", not to this one");
+          "the stream or table belongs to topology " + other.application + ", not to this one");
     }
   }
 
@@ -167,7 +179,9 @@ final class Graph implements Topology {
     return topic;
   }
 
-  /** {@code meaning} says how its state is to be read. */
+  /**
+   * Registers a step or store name. {@code meaning} is the state signature, which describes how the state is interpreted.
+   */
   void name(String name, String meaning, boolean handsOver) {
     if (named.putIfAbsent(
             checkedName("a step or a store", name), new Plan.Step(name, meaning, handsOver))
@@ -186,12 +200,14 @@ final class Graph implements Topology {
     steps.add(step);
   }
 
-  /** Events of these topics get to keys, with the times that these steps have given them. */
+  /**
+   * Records that the events of these topics reach a keyed step, with the event times that the given steps assigned.
+   */
   void keyed(Timing timing) {
     for (Timing.Clock clock : timing.clocks()) {
       if (!clock.step().equals(clocks.computeIfAbsent(clock.topic(), it -> clock.step()))) {
         throw new IllegalArgumentException(
-            "events of topic %s get to keyBy with different times; call timestamps once, before the stream parts"
+            ("events of topic %s reach keyBy with different times; call timestamps once," + " before the stream branches")
                 .formatted(clock.topic()));
       }
     }
@@ -206,7 +222,9 @@ final class Graph implements Topology {
     return Node.text(application, nodes) + "\n" + Node.drawing(nodes);
   }
 
-  /** As it is run. */
+  /**
+   * Compiles the topology into its executable form.
+   */
   Program compile(OnPoison poison) {
     if (sources.isEmpty()) {
       throw new IllegalArgumentException("topology " + application + " reads no topic");
@@ -229,7 +247,7 @@ final class Graph implements Topology {
             it instanceof Partitioning<?> step
                 ? step.compile(timed.contains(step.name()))
                 : (Program.Step) it));
-    // Tables depend on nothing, and joins on them.
+    // Tables go first, because they depend on nothing and joins depend on them.
     all.sort(
         Comparator.comparing(
             it -> !(it instanceof Program.HandOver step) || step.table().isEmpty()));
@@ -248,7 +266,9 @@ final class Graph implements Topology {
     return new Program(application, plan, reading, all, watermarks);
   }
 
-  /** Those with timers, and all that they wait for. */
+  /**
+   * Returns the steps that have timers, and all steps whose watermarks they wait for.
+   */
   private Set<String> timedSteps() {
     Set<String> timed = new LinkedHashSet<>();
     for (int i = steps.size() - 1; i >= 0; i--) {

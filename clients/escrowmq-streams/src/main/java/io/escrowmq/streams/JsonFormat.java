@@ -11,8 +11,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * JSON of one type. Two of the same type are equal. It takes Jackson 3, and Jackson 2 in
- * applications that have only that one, or annotations that are too old for the other.
+ * The JSON format of one type. Two formats for the same type are equal. Uses Jackson 3, or Jackson 2 if the application has only that version or its Jackson annotations are too old for Jackson 3.
  */
 final class JsonFormat<V> implements Format<V> {
   private final Class<V> type;
@@ -32,8 +31,7 @@ final class JsonFormat<V> implements Format<V> {
       } catch (LinkageError without2) {
         without3.addSuppressed(without2);
         throw new IllegalStateException(
-            "Format.json needs Jackson: add tools.jackson.core:jackson-databind, with the version"
-                + " of jackson-annotations that it asks for",
+            "Format.json needs Jackson: add tools.jackson.core:jackson-databind, with the" + " version of jackson-annotations that it requires",
             without3);
       }
     }
@@ -45,7 +43,7 @@ final class JsonFormat<V> implements Format<V> {
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-            // Else state without getters would be stored as {}.
+            // Otherwise state without getters would be stored as {}.
             .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
             .build();
 
@@ -56,7 +54,9 @@ final class JsonFormat<V> implements Format<V> {
     }
   }
 
-  /** With the defaults of Jackson 3: keys have to keep their bytes when an application updates. */
+  /**
+   * Configured with the defaults of Jackson 3, so that keys keep their bytes when an application upgrades.
+   */
   private static final class Jackson2 {
     private static final ObjectMapper MAPPER =
         com.fasterxml.jackson.databind.json.JsonMapper.builder()

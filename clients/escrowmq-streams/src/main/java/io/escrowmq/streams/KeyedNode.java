@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Events at the partitions of their keys. */
+/**
+ * Events that have been repartitioned by key.
+ */
 final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
   final Graph graph;
   final Node node;
@@ -19,9 +21,8 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
   final Lateness lateness;
 
   /**
-   * What is done about events that come out of order.
-   *
-   * @param topic for those that are late; empty for none
+   * The handling of out-of-order events.
+   * @param topic the topic for late events, or empty for none
    */
   record Lateness(long graceMs, String topic) {
     static final Lateness USUAL = new Lateness(WindowRules.USUAL_GRACE_MS, "");
@@ -40,7 +41,9 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
     return step.values();
   }
 
-  /** Counts a late event, and sends it to the topic if there is one. */
+  /**
+   * Returns a sink that counts a late event and sends it to the topic, if there is one.
+   */
   Program.Sink<V> whenLate(String topic, Node judge) {
     if (!topic.isEmpty()) {
       graph.node("late to " + graph.output(topic), judge);
@@ -53,7 +56,9 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
     };
   }
 
-  /** What only a join of streams heeds must not look as if others did. */
+  /**
+   * Rejects lateness settings on other steps, where they would be silently ignored: only a stream-stream join applies them.
+   */
   private void requireUsual(String instead) {
     if (!lateness.equals(Lateness.USUAL)) {
       throw new IllegalArgumentException(
@@ -88,7 +93,7 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
 
   @Override
   public Windowed<K, V> window(Windows windows) {
-    requireUsual("windows have their own");
+    requireUsual("windows have their own settings");
     return new WindowedNode<>(this, (WindowRules) windows, false, "");
   }
 
@@ -99,7 +104,7 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
         node,
         step,
         keys,
-        new Lateness(WindowRules.millis("the grace", time, 0), lateness.topic()));
+        new Lateness(WindowRules.millis("the grace period", time, 0), lateness.topic()));
   }
 
   @Override
@@ -121,7 +126,7 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
 
   private <T, R> Stream<R> joinTable(
       Table<K, T> other, boolean left, BiFunction<V, @Nullable T, R> joiner, Format<R> values) {
-    requireUsual("a table is joined as it is now");
+    requireUsual("a table is joined in its current state");
     TableNode<K, T> table = (TableNode<K, T>) other;
     graph.requireOwn(table.graph());
     TableNode.Plain<T> rows = table.joinedBy(keys);
@@ -173,7 +178,7 @@ final class KeyedNode<K, V> extends Aggregating<K, V> implements Keyed<K, V> {
   static void requireSameKeys(Format<?> one, Format<?> other) {
     if (!one.equals(other)) {
       throw new IllegalArgumentException(
-          "what is joined has two formats for its keys, so equal keys might never meet; give both the same one");
+          "the two sides of the join have different formats for their keys, so equal keys" + " might never match; give both the same format");
     }
   }
 }

@@ -7,20 +7,26 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds inputs whose topics do not exist: they look like an application without events. */
+/**
+ * Detects input topics that do not exist, which would otherwise look like topics without events.
+ */
 final class MissingInputs {
 
   private final Set<String> unseen;
   private final Set<String> told = new HashSet<>();
   private final Predicate<String> exists;
 
-  /** For one thread. */
+  /**
+   * Not thread-safe.
+   */
   MissingInputs(Collection<String> topics, Predicate<String> exists) {
     this.unseen = new LinkedHashSet<>(topics);
     this.exists = exists;
   }
 
-  /** Asks for those that were never there, and tells each missing one once. May block. */
+  /**
+   * Checks the topics that have not been seen yet, and returns each missing topic only once. May block.
+   */
   List<String> look() {
     unseen.removeIf(exists);
     return unseen.stream().filter(told::add).toList();

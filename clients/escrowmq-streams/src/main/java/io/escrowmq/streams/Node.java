@@ -5,12 +5,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step of a topology, as far as drawings and watermarks care.
- *
- * @param number in the order in which steps were made
+ * A step of a topology, as used by descriptions, diagrams and watermarks.
+ * @param number the step's position in creation order
  */
 record Node(int number, String label, List<Node> before) {
-  /** By number alone: comparing whole histories would take long. */
+  /**
+   * Compares only the numbers, because comparing all predecessors would be slow.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Node that && number == that.number;
@@ -21,7 +22,9 @@ record Node(int number, String label, List<Node> before) {
     return number;
   }
 
-  /** Each step on a line, with those that it follows. */
+  /**
+   * Returns one line per step, with the steps that it follows.
+   */
   static String text(String application, List<Node> nodes) {
     StringBuilder text = new StringBuilder(application).append('\n');
     for (Node node : nodes) {
@@ -38,7 +41,9 @@ record Node(int number, String label, List<Node> before) {
     return text.toString();
   }
 
-  /** Labels have no quotation marks: names of topics and steps cannot. */
+  /**
+   * Returns a Mermaid diagram. Labels need no escaping, because names of topics and steps cannot contain quotation marks.
+   */
   static String drawing(List<Node> nodes) {
     StringBuilder text = new StringBuilder("flowchart TD\n");
     for (Node node : nodes) {

@@ -1,14 +1,19 @@
 package io.escrowmq.streams;
 
-/** What becomes of an event whose functions or formats have failed three times. */
+/**
+ * The handling of an event for which a function or format has failed three times.
+ */
 public enum OnPoison {
-  /** Its task is parked until an operator resumes it. Other tasks go on, and nothing is lost. */
+  /**
+   * Parks the event's task until an operator resumes it. Other tasks continue, and nothing is lost.
+   */
   STOP,
   /**
-   * It becomes a dead letter of the application's group, which can be sent again. A timer is no
-   * message: its task is parked.
+   * Turns the event into a dead letter of the application's consumer group, which can be resent. A timer is not a message, so a failing timer parks its task.
    */
   DEAD_LETTER,
-  /** It is only counted. */
+  /**
+   * Skips the event and counts it as failed.
+   */
   SKIP
 }

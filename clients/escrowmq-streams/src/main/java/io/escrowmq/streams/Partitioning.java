@@ -7,7 +7,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A step that brings events to the partitions of their keys, while others are added behind it. */
+/**
+ * A step that repartitions events by key, while the topology is built and downstream steps are added.
+ */
 final class Partitioning<V> {
   private final String name;
   private final Format<V> values;
@@ -17,7 +19,9 @@ final class Partitioning<V> {
   private final Set<Store> stores = new LinkedHashSet<>();
   private final Set<String> tables = new LinkedHashSet<>();
 
-  /** {@code table} is the topic if the events are the messages of a table; else empty. */
+  /**
+   * {@code table} is the topic if the events are the messages of a table, otherwise empty.
+   */
   Partitioning(String name, Format<V> values, List<Program.Upstream> upstream, String table) {
     this.name = name;
     this.values = values;
@@ -37,21 +41,27 @@ final class Partitioning<V> {
     return upstream;
   }
 
-  /** Adds a step that uses a store. */
+  /**
+   * Adds a downstream step that uses a store.
+   */
   void follow(Store store, Program.Sink<V> sink) {
     stores.add(store);
     next.add(sink);
   }
 
-  /** If the other one fills a table from a topic, what has arrived there goes first. */
+  /**
+   * If the other step fills a table from a topic, makes this step process the table's earlier messages first.
+   */
   void waitFor(Partitioning<?> other) {
     if (!other.table.isEmpty()) {
       tables.add(other.name);
     }
   }
 
-  /** {@code timed} if anything waits for its watermark. */
-  @SuppressWarnings("unchecked") // it gets what it has handed over
+  /**
+   * {@code timed} is true if any step waits for this step's watermark.
+   */
+  @SuppressWarnings("unchecked") // the step receives only the values that were repartitioned to it
   Program.HandOver compile(boolean timed) {
     Program.Codec codec =
         new Program.Codec() {

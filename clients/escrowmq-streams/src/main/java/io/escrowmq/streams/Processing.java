@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link Processor}. One slot has its state, and one each time at which it is to be woken.
+ * Runs a {@link Processor}. One slot holds the key's state, and there is one slot for each timer.
  */
 final class Processing<K, V, S, R> {
   private static final int WAKE = 1;
@@ -60,7 +60,9 @@ final class Processing<K, V, S, R> {
     return results;
   }
 
-  /** Results go on when it has returned: it cannot catch what later steps throw. */
+  /**
+   * Calls the processor. Results are forwarded only after it returns, so that it cannot catch the exceptions of later steps.
+   */
   private void call(Work work, boolean isTimer, Consumer<Context<S, R>> processor) {
     Call call = new Call(new Slots(store, work), isTimer);
     try {
@@ -86,7 +88,7 @@ final class Processing<K, V, S, R> {
 
     private void requireRunning() {
       if (over) {
-        throw new IllegalStateException("a context can be used only during the call that got it");
+        throw new IllegalStateException("a context can be used only during the call that received it");
       }
     }
 
@@ -120,7 +122,7 @@ final class Processing<K, V, S, R> {
                 + due
                 + " at "
                 + time()
-                + ": it would never come, or never end");
+                + ": it would never fire, or would fire endlessly");
       }
       requireRunning();
       changes.put(new Slot(WAKE, dueMs, 0), Optional.of(NOTHING));

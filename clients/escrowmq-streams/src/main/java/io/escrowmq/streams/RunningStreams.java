@@ -22,7 +22,9 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An instance with its threads: one for each broker, and one that renews leases. */
+/**
+ * A running instance with its threads: one for each broker, one that discovers brokers, and one that renews leases.
+ */
 final class RunningStreams implements Streams {
   private static final Logger log = LoggerFactory.getLogger(Streams.class);
   private static final long SEARCH_MS = 500;
@@ -95,9 +97,10 @@ final class RunningStreams implements Streams {
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               } catch (RuntimeException | Error e) {
-                // Without all its threads it must not keep tasks: other instances take them.
-                trouble = "this instance has ended: " + e;
-                log.error("{} ends in this instance", graph.application(), e);
+                // An instance that has lost a thread must not keep its tasks. Other instances take
+                // them over.
+                trouble = "this instance has stopped: " + e;
+                log.error("{} stops in this instance after an unexpected failure", graph.application(), e);
                 closing.countDown();
               }
             },
@@ -119,7 +122,7 @@ final class RunningStreams implements Streams {
   private void complain(RuntimeException failure) {
     if (trouble.isEmpty() && isOpen()) {
       log.warn(
-          "{} has not reached all brokers, and tries again: {}",
+          "{} has not reached all brokers and will retry: {}",
           graph.application(),
           Instance.describe(failure));
     }
@@ -136,7 +139,7 @@ final class RunningStreams implements Streams {
       try {
         inputs.look().forEach(this::lacks);
       } catch (ClientException e) {
-        log.debug("Whether its inputs exist, {} asks again later", graph.application(), e);
+        log.debug("{} could not check whether its input topics exist and will retry", graph.application(), e);
       }
     }
   }
@@ -166,7 +169,7 @@ final class RunningStreams implements Streams {
       worker.leave();
     } catch (RuntimeException e) {
       log.info(
-          "{} leaves {} without a word, so its tasks move when its lease ends: {}",
+          "{} could not notify {} that it is leaving, so its tasks move when its lease" + " expires: {}",
           graph.application(),
           worker.broker(),
           Instance.describe(e));
@@ -211,7 +214,7 @@ final class RunningStreams implements Streams {
   public void close() {
     closing.countDown();
     instance.workers().forEach(Instance.Worker::wake);
-    // Brokers that do not answer are not waited for: nothing is lost without them.
+    // Do not wait for unreachable brokers; nothing is lost by skipping them.
     long untilNanos =
         System.nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(new Wire(client).isCutOff() ? SEARCH_MS : CLOSING_MS);

@@ -10,13 +10,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions. A slot is the time of a session's last event, and that of its first. */
+/**
+ * Session windows. Each slot is identified by the times of a session's last and first event.
+ */
 record SessionWindows<V>(WindowRules rules, Fold<V, ?> fold) implements WindowKeeper<V> {
 
   @Override
   public boolean add(Slots key, V value, @Nullable Results changes) {
     long timeMs = key.work().timeMs();
-    // Sessions are more than a gap apart, so it touches two at most.
+    // Sessions are more than one gap apart, so an event touches at most two.
     List<Slot> touched =
         key
             .state()
@@ -26,7 +28,7 @@ record SessionWindows<V>(WindowRules rules, Fold<V, ?> fold) implements WindowKe
             .limit(2)
             .filter(it -> it.second() <= timeMs + rules.sizeMs())
             .toList();
-    // Unless an open session begins before it, it might belong to one that is closed.
+    // Unless an open session starts before the event, the event might belong to a closed session.
     if (timeMs + rules.graceMs() < key.watermark()
         && (touched.isEmpty() || touched.get(0).second() > timeMs)) {
       return false;

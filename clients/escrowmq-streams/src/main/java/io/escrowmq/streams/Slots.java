@@ -8,7 +8,9 @@ import io.escrowmq.streams.runtime.Store;
 import io.escrowmq.streams.runtime.Work;
 import org.jspecify.annotations.Nullable;
 
-/** What a store has of the key in hand. */
+/**
+ * The slots that a store has for the current key.
+ */
 record Slots(Store store, KeyState state, Work work) {
   Slots(Store store, Work work) {
     this(store, work.state(store), work);
@@ -18,7 +20,9 @@ record Slots(Store store, KeyState state, Work work) {
     work.put(store, state, slot, value);
   }
 
-  /** Tells what was there. */
+  /**
+   * Removes a slot and returns its value.
+   */
   byte[] remove(Slot slot) {
     byte[] value = requireNonNull(state.get(slot));
     put(slot, null);
@@ -29,7 +33,9 @@ record Slots(Store store, KeyState state, Work work) {
     return work.watermark(store);
   }
 
-  /** When the first slot of a group is due, so long after its first number. */
+  /**
+   * Returns the due time of a group's first slot: its first number plus {@code afterMs}.
+   */
   static long due(KeyState state, int group, long afterMs) {
     Slot first = state.first(group);
     return first == null ? Store.NEVER : first.first() + afterMs;

@@ -17,8 +17,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins two streams. Each event waits in a slot of its time, as long as a partner may come; a left
- * one that has had none yet has a second slot that says so.
+ * Joins two streams. Each event is buffered in a slot for its time while a match may still arrive. In a left join, a left event without a match so far has a second slot that marks it as unmatched.
  */
 final class StreamJoin<V, T, R> {
   private static final int LEFT = 0;
@@ -97,7 +96,9 @@ final class StreamJoin<V, T, R> {
         });
   }
 
-  /** Until every partner would be late. */
+  /**
+   * Returns how long a side's events are buffered: until any matching event would be late.
+   */
   private long keptMs(int side) {
     return withinMs + (side == LEFT ? right : left).lateness.graceMs();
   }
@@ -129,7 +130,9 @@ final class StreamJoin<V, T, R> {
     }
   }
 
-  /** Behind the events of the same millisecond. */
+  /**
+   * Buffers an event after the others of the same millisecond.
+   */
   private static Slot keep(Slots key, int side, byte[] value) {
     long timeMs = key.work().timeMs();
     NavigableMap<Slot, byte[]> same =
@@ -149,7 +152,9 @@ final class StreamJoin<V, T, R> {
     return new Slot(ALONE, event.first(), event.second());
   }
 
-  /** A pair has the later of its times. */
+  /**
+   * A joined pair has the later of its two event times.
+   */
   private void emit(Slots key, Slot partner, R result) {
     key.work().at(Math.max(key.work().timeMs(), partner.first()), result, results);
   }

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** A stream: it passes what it gets to the steps that follow it. */
+/**
+ * A stream, which forwards each event to its downstream steps.
+ */
 final class StreamNode<V> implements Stream<V>, Program.Sink<V> {
   private final Graph graph;
   private final Node node;
@@ -79,7 +81,7 @@ final class StreamNode<V> implements Stream<V>, Program.Sink<V> {
   public <R> Stream<R> flatMap(Function<V, List<R>> change, Format<R> values) {
     StreamNode<R> changed = then("flat map", values);
     next.add((value, work) ->
-        Formats.present(change.apply(value), "the list of flatMap")
+        Formats.present(change.apply(value), "the result of flatMap")
             .forEach(it -> changed.accept(it, work)));
     return changed;
   }

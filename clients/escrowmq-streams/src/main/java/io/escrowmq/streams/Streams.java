@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A running instance of an application. Start as many as you like, anywhere: they share its tasks,
- * and none has anything to lose. Thread-safe.
+ * A running instance of a stream application. Any number of instances can run on any hosts. They
+ * share the application's tasks and keep no durable state of their own. Thread-safe.
  *
  * <pre>{@code
  * Topology topology = Topology.of("page-counts");
@@ -29,45 +29,52 @@ import java.util.function.UnaryOperator;
  */
 public interface Streams extends AutoCloseable {
   /**
-   * The settings of an instance with connections of its own.
-   *
-   * @param servers their name server ports, {@code host:9876}; several separated by semicolons
+   * Returns a builder for an instance with its own connections.
+   * @param servers the name server addresses, as {@code host:9876}; separate several with semicolons
    */
   static Builder connect(String servers) {
     EscrowClient.Builder client = EscrowClient.at(servers);
     return new Builder(client::start, true);
   }
 
-  /** The same over a client, which has the user and TLS. It stays the caller's to close, last. */
+  /**
+   * Returns a builder for an instance that uses an existing client, with that client's user and TLS settings. The caller must close the client, after closing the instance.
+   */
   static Builder over(EscrowClient client) {
     return new Builder(() -> client, false);
   }
 
   /**
-   * What is committed of a key, whichever instance has it. A window is there until it closes.
-   *
-   * @throws StreamsException if its broker does not answer
+   * Returns the committed value of a key, regardless of which instance owns the key. A window can be read until it closes.
+   * @throws StreamsException if the key's broker does not respond
    */
   <K, V> Optional<V> get(Table<K, V> table, K key);
 
   /**
-   * Up to so many rows, in no useful order and not all of one moment.
-   *
-   * @throws StreamsException if a broker does not answer
+   * Returns up to {@code limit} rows. The rows are in no particular order and are not a consistent snapshot.
+   * @throws StreamsException if a broker does not respond
    */
   <K, V> Map<K, V> scan(Table<K, V> table, int limit);
 
-  /** Those that this instance has. */
+  /**
+   * Returns the tasks that this instance owns.
+   */
   List<Task> tasks();
 
-  /** Why this instance does not get on, and tries again; parked tasks are in {@link #tasks}. */
+  /**
+   * Returns the reason why this instance is not making progress and is retrying, if there is one. Parked tasks are reported by {@link #tasks}.
+   */
   Optional<String> trouble();
 
-  /** Waits for the last commit and gives the tasks to the other instances; within about 20 s. */
+  /**
+   * Waits for the last commit and releases the tasks to the other instances. Returns within about 20 s.
+   */
   @Override
   void close();
 
-  /** Collects the settings. Not thread-safe. */
+  /**
+   * Collects the settings of an instance. Not thread-safe.
+   */
   final class Builder {
     private static final long MOST_USUAL_BYTES = 256L << 20;
 
@@ -83,13 +90,17 @@ public interface Streams extends AutoCloseable {
       this.ownsClient = ownsClient;
     }
 
-    /** {@link OnPoison#STOP} unless this is said. */
+    /**
+     * Sets the handling of events that keep failing. The default is {@link OnPoison#STOP}.
+     */
     public Builder onPoison(OnPoison choice) {
       poison = requireNonNull(choice, "choice");
       return this;
     }
 
-    /** How much of the heap holds state: a quarter, and at most 256 MiB, unless this is said. */
+    /**
+     * Sets the amount of heap for cached state. The default is a quarter of the heap, but at most 256 MiB.
+     */
     public Builder memory(long bytes) {
       if (bytes < 0) {
         throw new IllegalArgumentException("memory for state cannot be " + bytes + " bytes");
@@ -98,7 +109,9 @@ public interface Streams extends AutoCloseable {
       return this;
     }
 
-    /** How long a queue is silent until no window waits for it: 30 s unless this is said. */
+    /**
+     * Sets how long a queue must have no messages before windows stop waiting for it. The default is 30 s.
+     */
     public Builder idleAfter(Duration silence) {
       idleAfter =
           Duration.ofMillis(WindowRules.millis("the time until a queue is idle", silence, 1));
@@ -106,8 +119,7 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * How long the others wait for an instance that hangs with its connection open: 1 s to 10
-     * minutes; 10 s unless this is said.
+     * Sets how long other instances wait for an instance that hangs with its connection open, from 1 s to 10 minutes. The default is 10 s.
      */
     public Builder lease(Duration time) {
       if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofMinutes(10)) > 0) {
@@ -118,18 +130,15 @@ public interface Streams extends AutoCloseable {
     }
 
     /**
-     * Runs a topology until it is closed; its threads keep the JVM alive. If no server answers, it
-     * returns all the same and keeps trying.
-     *
-     * @throws StreamsException if a server refuses it: for a missing right, or because it cannot go
-     *     on with the state that is stored under its name
+     * Runs a topology until the instance is closed. The instance's threads keep the JVM alive. If no server responds, this method still returns, and the instance keeps retrying.
+     * @throws StreamsException if a server rejects the topology, because a permission is missing or the topology is incompatible with the state stored under its name
      */
     public Streams start(Topology topology) {
       return start(topology, UnaryOperator.identity());
     }
 
     /**
-     * With something between the instance and each broker, which gives equal ways for equal ones.
+     * Starts the instance with a wrapper around the requests to each broker. The operator must return equal wrappers for equal arguments.
      */
     Streams start(Topology topology, UnaryOperator<StreamRequests> network) {
       return new RunningStreams((Graph) topology, this, client, ownsClient, network);

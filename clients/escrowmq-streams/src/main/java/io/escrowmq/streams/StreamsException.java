@@ -3,7 +3,9 @@ package io.escrowmq.streams;
 import io.escrowmq.streams.runtime.Instance;
 import org.jspecify.annotations.Nullable;
 
-/** A topology cannot run, or its state cannot be read. The message says what to do. */
+/**
+ * Thrown when a topology cannot run or its state cannot be read. The message describes the remedy.
+ */
 public final class StreamsException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -2,17 +2,22 @@ package io.escrowmq.streams;
 
 import java.util.function.BiFunction;
 
-/** A value for each key. {@link Streams#get} reads it. */
+/**
+ * A value for each key, which can be read with {@link Streams#get}.
+ */
 public sealed interface Table<K, V> permits TableNode {
-  /** Each new value, however many one key has in a cycle. A deletion is no event. */
+  /**
+   * Returns a stream of every new value, even if a key changes several times within one commit. A deletion produces no event.
+   */
   Stream<V> changes();
 
-  /** The same, made of key and value. */
+  /**
+   * Returns a stream with one event for every new value, computed from the key and the value.
+   */
   <R> Stream<R> changes(BiFunction<K, V, R> change, Format<R> values);
 
   /**
-   * Sends the last value that a key has in each cycle, with the key as its ordering key; an empty
-   * message if the key is deleted. A window adds {@code /start/end} to its key.
+   * Sends the last value of each changed key in each commit, with the key as the ordering key. A deleted key is sent as an empty message. A window appends {@code /start/end} to its key.
    */
   void to(String topic);
 }

@@ -17,12 +17,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table: it tells its changes to the steps that follow it, and knows how its store is read.
- *
- * @param keyOf the table's key, of the key in hand and its window
- * @param stored the key in the store of a key of the table
- * @param rows all that the table has of a key in the store
- * @param plain null if it has windows
+ * A table, which forwards its changes to downstream steps and defines how its store is read.
+ * @param keyOf builds the table's key from the current store key and window
+ * @param stored maps a table key to its store key
+ * @param rows extracts all table rows from the state of one store key
+ * @param plain the access for joins; null if the table is windowed
  */
 record TableNode<K, V>(
     Graph graph,
@@ -37,10 +36,14 @@ record TableNode<K, V>(
     List<Listener<V>> listeners)
     implements Table<K, V> {
 
-  /** What a join needs of a table without windows. */
+  /**
+   * The parts of a non-windowed table that a join needs.
+   */
   record Plain<V>(Partitioning<?> step, Store store, Format<?> keys, Function<byte[], V> read) {}
 
-  /** A window without its key. It prints what follows the key in a topic. */
+  /**
+   * A window without its key. Its string form is the suffix that follows the key in an output topic.
+   */
   record Span(long startMs, long endMs) {
     @Override
     public String toString() {
@@ -48,7 +51,9 @@ record TableNode<K, V>(
     }
   }
 
-  /** Hears of a new value, or of a deletion. */
+  /**
+   * Receives each new value and each deletion.
+   */
   interface Listener<V> {
     void changed(@Nullable Span window, @Nullable V value, Work work);
   }
@@ -76,7 +81,9 @@ record TableNode<K, V>(
     return !listeners.isEmpty();
   }
 
-  /** Of the key in hand; a value of null is a deletion. */
+  /**
+   * Forwards a change of the current key. A null value is a deletion.
+   */
   void changed(@Nullable Span window, @Nullable V value, Work work) {
     for (int i = 0; i < listeners.size(); i++) {
       listeners.get(i).changed(window, value, work);
@@ -135,7 +142,7 @@ record TableNode<K, V>(
 
   Map<K, V> scan(Instance instance, int limit) {
     if (limit < 1) {
-      throw new IllegalArgumentException("a scan wants at least one row, not " + limit);
+      throw new IllegalArgumentException("a scan needs a limit of at least one row, not " + limit);
     }
     Map<K, V> found = new LinkedHashMap<>();
     instance.scan(
@@ -150,7 +157,9 @@ record TableNode<K, V>(
     return found;
   }
 
-  /** Not the steps before it, which it would print one by one. */
+  /**
+   * Returns only the label. The default would also print every upstream step.
+   */
   @Override
   public String toString() {
     return node.label();

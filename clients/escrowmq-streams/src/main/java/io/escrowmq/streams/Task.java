@@ -7,16 +7,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The work on one queue or on one partition of the keys, as it was last committed.
- *
- * @param name {@code payments@3} for a queue, {@code @3} for a partition
- * @param broker that has its state, and takes its results
- * @param lag events that wait for it
- * @param watermark the lowest that it has stored; empty if it has none
- * @param events taken since the application's first start; {@code late} and {@code failed} are
- *     among them
- * @param commitTime how long the last commit on its broker took
- * @param stop where and why it is parked; empty if it runs
+ * The last committed status of a task, which processes one queue or one partition of the keys.
+ * @param name {@code payments@3} for a queue, or {@code @3} for a partition
+ * @param broker the broker that stores the task's state and results
+ * @param lag the number of events that wait for the task
+ * @param watermark the lowest stored watermark, or empty if there is none
+ * @param events the number of events processed since the application's first start, including the {@code late} and {@code failed} events
+ * @param commitTime the duration of the last commit on the task's broker
+ * @param stop where and why the task is parked, or empty if it is running
  */
 public record Task(
     String name,

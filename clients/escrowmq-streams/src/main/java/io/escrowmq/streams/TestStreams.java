@@ -12,17 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs a topology in a test: the real tasks, on four queues of each topic and four partitions, with
- * a broker in memory and a clock that stands still. Each call returns when all is done that follows
- * from it. Not thread-safe.
- *
- * <p>As on a server, a watermark waits for every queue that has not been silent for 30 s: {@link
- * #advance} the clock to close windows. A call that parks a task throws {@link StreamsException}.
+ * Runs a topology in a test. Uses the real tasks, with four queues per topic and four partitions, an in-memory broker and a clock that moves only when it is advanced. Each call returns when all resulting processing is complete. Not thread-safe. <p>As on a server, a watermark waits for every queue that has not been idle for 30 s, so {@link #advance} the clock to close windows. A call that parks a task throws {@link StreamsException}.
  */
 public final class TestStreams implements Streams {
   private static final int FOUR = 4;
 
-  /** A lane with nothing to do for so many steps has nothing to do. */
+  /**
+   * A task runner that has been idle for this many consecutive steps has no work left.
+   */
   private static final int CALM_STEPS = 12;
 
   private final Graph graph;
@@ -46,12 +43,16 @@ public final class TestStreams implements Streams {
     settle();
   }
 
-  /** With the clock at the beginning of 2026, UTC. */
+  /**
+   * Starts the topology with the clock at the beginning of 2026, UTC.
+   */
   public static TestStreams of(Topology topology) {
     return of(topology, Instant.parse("2026-01-01T00:00:00Z"));
   }
 
-  /** With the clock at this time. Events move the watermark only as far as the clock. */
+  /**
+   * Starts the topology with the clock at the given time. Events advance the watermark only as far as the clock.
+   */
   public static TestStreams of(Topology topology, Instant start) {
     return of(topology, start, OnPoison.STOP);
   }
@@ -75,12 +76,16 @@ public final class TestStreams implements Streams {
     return now;
   }
 
-  /** Sends a value in the topic's format, to its queues in turns. */
+  /**
+   * Sends a value in the topic's format, choosing the queue round-robin.
+   */
   public void send(String topic, Object value) {
     sendBytes(topic, turn++, "", encode(topic, value));
   }
 
-  /** The same with an ordering key, which a table needs and which chooses the queue. */
+  /**
+   * Sends a value with an ordering key, which selects the queue and is required for a table.
+   */
   public void send(String topic, String orderingKey, Object value) {
     sendBytes(topic, orderingKey.hashCode(), orderingKey, encode(topic, value));
   }
@@ -91,10 +96,9 @@ public final class TestStreams implements Streams {
   }
 
   /**
-   * Sends anything.
-   *
-   * @param queue 0 to 3
-   * @param orderingKey empty for none
+   * Sends a raw message body.
+   * @param queue the queue, from 0 to 3
+   * @param orderingKey the ordering key, or empty for none
    */
   public void sendBytes(String topic, int queue, String orderingKey, byte[] body) {
     reading(topic);
@@ -115,7 +119,9 @@ public final class TestStreams implements Streams {
                 "the topology reads " + program.sources().keySet() + ", not " + topic));
   }
 
-  /** Has all that is done here reach the tasks at once, as it does under load. */
+  /**
+   * Delivers all messages that the given code sends to the tasks at once, as happens under load.
+   */
   public void together(Runnable sends) {
     gathering = true;
     try {
@@ -126,18 +132,19 @@ public final class TestStreams implements Streams {
     settle();
   }
 
-  /** Lets time pass. */
+  /**
+   * Advances the clock.
+   */
   public void advance(Duration time) {
     if (time.isNegative()) {
-      throw new IllegalArgumentException("time cannot pass by " + time);
+      throw new IllegalArgumentException("the clock cannot advance by " + time);
     }
     now = now.plus(time);
     settle();
   }
 
   /**
-   * Ends the instance without a word, and starts another one that has nothing in memory. That one
-   * loses its first commit too, so functions are called again for the same events.
+   * Simulates a crash: drops the instance without notice and starts a new instance with empty memory. The new instance's first commit is also rejected, so functions are called again for the same events.
    */
   public void crash() {
     broker.lose("test-" + lives);
@@ -146,7 +153,9 @@ public final class TestStreams implements Streams {
     settle();
   }
 
-  /** Lets parked tasks go on, as {@code ./mq streams resume} does. */
+  /**
+   * Resumes parked tasks, as {@code ./mq streams resume} does.
+   */
   public void resume(boolean skip) {
     broker.resume(skip);
     settle();
@@ -176,20 +185,23 @@ public final class TestStreams implements Streams {
     }
   }
 
-  /** All values that were sent to a topic, in their order, without the empty messages. */
+  /**
+   * Returns all values that were sent to a topic, in order, excluding empty messages.
+   */
   public <V> List<V> read(String topic, Format<V> values) {
     return results(topic, values).stream().flatMap(it -> it.value().stream()).toList();
   }
 
   /**
-   * A message that was sent.
-   *
-   * @param key its ordering key; empty if it has none
-   * @param value empty if it deletes its key
+   * A message that the topology sent.
+   * @param key the ordering key, or empty if there is none
+   * @param value the value, or empty if the message deletes its key
    */
   public record Result<V>(String key, Optional<V> value, Instant time) {}
 
-  /** All messages that were sent to a topic, in their order. */
+  /**
+   * Returns all messages that were sent to a topic, in order.
+   */
   public <V> List<Result<V>> results(String topic, Format<V> values) {
     if (!program.plan().outputs().contains(topic)) {
       throw new IllegalArgumentException(
@@ -204,7 +216,9 @@ public final class TestStreams implements Streams {
         .toList();
   }
 
-  /** Why each dead letter became one, in their order. */
+  /**
+   * Returns the cause of each dead letter, in order.
+   */
   public List<String> deadLetters() {
     return broker.letters().stream().map(Commit.Letter::cause).toList();
   }
@@ -235,7 +249,9 @@ public final class TestStreams implements Streams {
     return instance.trouble();
   }
 
-  /** It has no threads, so it need not be closed. */
+  /**
+   * Does nothing. A test instance has no threads and need not be closed.
+   */
   @Override
   public void close() {}
 }

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Where the time of a stream comes from.
- *
- * @param upstream the watermarks that it waits for
- * @param clocks for events that have not been at a partition yet: who gave them their time
+ * Describes where a stream's event time comes from.
+ * @param upstream the watermarks that the stream waits for
+ * @param clocks for events that have not been repartitioned yet, the steps that assigned their event time
  */
 record Timing(List<Program.Upstream> upstream, List<Clock> clocks) {
-  /** The step that gave events of a topic their time. */
+  /**
+   * The step that assigned the event time to the events of a topic.
+   */
   record Clock(String topic, Node step) {}
 
   static Timing of(String topic, Node source) {
@@ -21,7 +22,9 @@ record Timing(List<Program.Upstream> upstream, List<Clock> clocks) {
         List.of(new Program.Upstream(topic, TaskRow.SOURCE, 0)), List.of(new Clock(topic, source)));
   }
 
-  /** Of results that may lie so far behind the watermark of a step. */
+  /**
+   * Returns the timing of results that may lag a step's watermark by the given delay.
+   */
   static Timing behind(String step, long delayMs) {
     return new Timing(List.of(new Program.Upstream("", step, delayMs)), List.of());
   }

@@ -1,19 +1,12 @@
 package io.escrowmq.streams;
 
 /**
- * What an application does with messages. It is built by one thread, and cannot be changed once it
- * has been started. Methods of it and of its steps throw {@link IllegalArgumentException} for what
- * cannot work.
- *
- * <p>Its functions may be called more than once for one event, and by several threads; only what
- * they return counts, and that exactly once. They must not change the values that they get.
+ * Defines how a stream application processes messages. A topology is built by one thread and cannot be changed once it has been started. The methods of a topology and its steps throw {@link IllegalArgumentException} for invalid definitions. <p>The topology's functions may be called more than once for an event, and by several threads. Only their return values take effect, and those take effect exactly once. Functions must not modify their arguments.
  */
 public sealed interface Topology permits Graph {
   /**
-   * An empty one.
-   *
-   * @param application 1 to 48 letters, digits, {@code -} and {@code _}; also the name of its
-   *     consumer group. Instances with the same name share the work
+   * Creates an empty topology.
+   * @param application 1 to 48 letters, digits, {@code -} and {@code _}; also the name of the application's consumer group. Instances with the same name share the work
    */
   static Topology of(String application) {
     return new Graph(application);
@@ -21,16 +14,19 @@ public sealed interface Topology permits Graph {
 
   String application();
 
-  /** The messages of a topic, from the oldest that it still has. Each topic can be named once. */
+  /**
+   * Returns a stream of a topic's messages, starting at the oldest retained message. Each topic can be named only once.
+   */
   <V> Stream<V> stream(String topic, Format<V> values);
 
   /**
-   * The newest message of each ordering key of a topic; an empty message deletes its key.
-   *
-   * @param keys reads the ordering key, as UTF-8
+   * Returns a table of the newest message for each ordering key of a topic. An empty message deletes its key.
+   * @param keys decodes the ordering key from its UTF-8 bytes
    */
   <K, V> Table<K, V> table(String topic, Format<K> keys, Format<V> values);
 
-  /** Its steps as text, and as a drawing in Mermaid's language. */
+  /**
+   * Describes the steps as text and as a Mermaid diagram.
+   */
   String describe();
 }

@@ -9,8 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A window for each time at which a key has events. A slot has the events of one millisecond, and
- * stays while an open window needs them; another says that their own window is open.
+ * Trailing windows: one window for each time at which a key has events. One slot aggregates the events of a millisecond and is kept while an open window needs it; a second slot marks the window that ends at that millisecond as open.
  */
 record TrailingWindows<V>(WindowRules rules, Fold<V, ?> fold) implements WindowKeeper<V> {
   private static final int EVENTS = 0;

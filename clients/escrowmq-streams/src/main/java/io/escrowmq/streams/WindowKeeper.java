@@ -5,30 +5,46 @@ import io.escrowmq.streams.runtime.Work;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the windows of one kind in the slots of their keys. Stateless. */
+/**
+ * Maintains the windows of one kind in the slots of their keys. Stateless.
+ */
 interface WindowKeeper<V> {
-  /** Hears what a window has; null if it is gone. */
+  /**
+   * Receives a window's accumulator, or null if the window was removed.
+   */
   interface Results {
     void of(TableNode.Span window, byte @Nullable [] sofar, Work work);
 
-    /** With the event time of the result. */
+    /**
+     * Delivers a result with the given event time.
+     */
     default void at(long timeMs, TableNode.Span window, byte[] sofar, Work work) {
       work.at(timeMs, sofar, (bytes, it) -> of(window, bytes, it));
     }
   }
 
-  /** Adds an event, and tells the changes to whoever wants them; false if it is late. */
+  /**
+   * Adds an event and reports the changes to the listener, if there is one. Returns false if the event is late.
+   */
   boolean add(Slots key, V value, @Nullable Results changes);
 
-  /** The watermark at which the next thing is due. */
+  /**
+   * Returns the watermark at which the key's next action is due.
+   */
   long dueMs(KeyState state);
 
-  /** Does that, and tells the final result to whoever wants it. */
+  /**
+   * Performs the action that is due, and reports a window's final result to the listener, if there is one.
+   */
   void close(Slots key, @Nullable Results closed);
 
-  /** The windows that can be looked up. */
+  /**
+   * Returns the open windows, which can be queried.
+   */
   Map<TableNode.Span, byte[]> open(KeyState state);
 
-  /** How far a result may lie behind the watermark. */
+  /**
+   * Returns the maximum time by which a result may lag the watermark.
+   */
   long delayMs();
 }

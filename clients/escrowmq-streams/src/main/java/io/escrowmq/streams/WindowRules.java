@@ -10,9 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Windows in numbers.
- *
- * @param sizeMs for sessions, the gap
+ * The parameters of a window definition.
+ * @param sizeMs the window size; for sessions, the gap
  */
 record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long graceMs)
     implements Windows {
@@ -54,7 +53,7 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
         || time.toMillis() < leastMs
         || !Duration.ofMillis(time.toMillis()).equals(time)) {
       throw new IllegalArgumentException(
-          "%s is whole milliseconds, from %s ms to ten years, not %s"
+          "%s must be whole milliseconds, from %s ms to ten years, not %s"
               .formatted(what, leastMs, time));
     }
     return time.toMillis();
@@ -62,11 +61,11 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
 
   @Override
   public Windows grace(Duration lateness) {
-    return new WindowRules(kind, sizeMs, advanceMs, zone, millis("the grace", lateness, 0));
+    return new WindowRules(kind, sizeMs, advanceMs, zone, millis("the grace period", lateness, 0));
   }
 
   /**
-   * Those of a time, unless events themselves make them: each as its end and its start, in order.
+   * Returns the fixed windows that contain a time, in order, each as a slot of its end and start. Not for windows whose bounds depend on events.
    */
   List<Slot> around(long timeMs) {
     if (kind == Kind.DAYS) {
@@ -86,7 +85,9 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
     return day.atStartOfDay(zone).toInstant().toEpochMilli();
   }
 
-  /** Brokers compare it with what is stored, so its words must never change. */
+  /**
+   * Brokers compare this text with the stored text, so its wording must never change.
+   */
   @Override
   public String toString() {
     Duration size = Duration.ofMillis(sizeMs);

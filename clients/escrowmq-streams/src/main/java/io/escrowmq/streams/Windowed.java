@@ -1,10 +1,16 @@
 package io.escrowmq.streams;
 
-/** Events by their keys and windows. The state of a window is deleted when it closes. */
+/**
+ * Events grouped by key and window. A window's state is deleted when the window closes.
+ */
 public sealed interface Windowed<K, V> extends Aggregates<Window<K>, V> permits WindowedNode {
-  /** Has one result for each window, when it closes; otherwise there is one at each change. */
+  /**
+   * Emits one result per window, when the window closes. By default, a result is emitted on every change.
+   */
   Windowed<K, V> whenClosed();
 
-  /** Sends events that no open window takes to this topic; otherwise they are only counted. */
+  /**
+   * Sends events that belong to no open window to this topic. By default, they are only counted.
+   */
   Windowed<K, V> late(String topic);
 }

@@ -11,7 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Events by their keys and windows. */
+/**
+ * Events grouped by key and window.
+ */
 final class WindowedNode<K, V> extends Aggregating<Window<K>, V> implements Windowed<K, V> {
   private final KeyedNode<K, V> keyed;
   private final WindowRules rules;

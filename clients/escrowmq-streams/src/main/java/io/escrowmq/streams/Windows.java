@@ -4,35 +4,46 @@ import java.time.Duration;
 import java.time.ZoneId;
 
 /**
- * How event time is cut into windows. Lengths are whole milliseconds, from 1 ms to ten years.
- * Immutable.
+ * Defines how event time is divided into windows. Lengths are whole milliseconds, from 1 ms to ten years. Immutable.
  */
 public sealed interface Windows permits WindowRules {
-  /** One after the other, counted from 1970 in UTC. */
+  /**
+   * Returns consecutive, non-overlapping windows, aligned to the start of 1970 in UTC.
+   */
   static Windows tumbling(Duration size) {
     return hopping(size, size);
   }
 
-  /** A new one every so often; an event is in at most 500. */
+  /**
+   * Returns overlapping windows that start at the given interval. An event may belong to at most 500 windows.
+   */
   static Windows hopping(Duration size, Duration advance) {
     return WindowRules.hopping(size, advance);
   }
 
-  /** One for each event: the time before it. An event takes as long as its window has events. */
+  /**
+   * Returns one window per event, which covers the time up to that event. The cost of an event is proportional to the number of events in its window.
+   */
   static Windows trailing(Duration size) {
     return WindowRules.of(WindowRules.Kind.TRAILING, size);
   }
 
-  /** Events that follow each other within this time. */
+  /**
+   * Returns session windows, which group events that follow each other within the given gap.
+   */
   static Windows session(Duration gap) {
     return WindowRules.of(WindowRules.Kind.SESSION, gap);
   }
 
-  /** Calendar days, however long they are there. */
+  /**
+   * Returns one window per calendar day in the time zone, regardless of the day's length.
+   */
   static Windows days(ZoneId zone) {
     return WindowRules.days(zone);
   }
 
-  /** How long after its end a window still takes events: 10 s unless this is said. May be zero. */
+  /**
+   * Sets how long after its end a window still accepts events. The default is 10 s, and zero is allowed.
+   */
   Windows grace(Duration lateness);
 }

@@ -1,8 +1,5 @@
 /**
- * Counts, windows and joins of messages, exactly once. Describe them in a {@link
- * io.escrowmq.streams.Topology}, run that with {@link io.escrowmq.streams.Streams}, and test it
- * with {@link io.escrowmq.streams.TestStreams}. The server keeps the state; {@code docs/streams.md}
- * is the manual.
+ * Exactly-once aggregations, windows and joins over messages. Define them in a {@link io.escrowmq.streams.Topology}, run the topology with {@link io.escrowmq.streams.Streams}, and test it with {@link io.escrowmq.streams.TestStreams}. The server stores the state. The manual is {@code docs/streams.md}.
  */
 @NullMarked
 package io.escrowmq.streams;

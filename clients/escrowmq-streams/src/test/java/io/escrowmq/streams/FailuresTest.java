@@ -107,7 +107,7 @@ final class FailuresTest {
             it -> assertThat(it).contains("the key of by-text is null"),
             it -> assertThat(it).contains("1 to 512 bytes, not 0"),
             it -> assertThat(it).contains("not 513"),
-            it -> assertThat(it).contains("no text without control characters"));
+            it -> assertThat(it).contains("not text without control characters"));
     assertThat(test.read("out", Format.longs())).containsExactly(1L);
   }
 
@@ -435,7 +435,7 @@ final class FailuresTest {
             "has the state of 'count by by-text', and this topology makes it 'sum by by-text'");
     assertThatThrownBy(
             () -> lab.start(version("elsewhere", it -> it.count("counts")), OnPoison.STOP))
-        .hasMessageContaining("it may be another one");
+        .hasMessageContaining("it may be a different application");
   }
 
   @Test

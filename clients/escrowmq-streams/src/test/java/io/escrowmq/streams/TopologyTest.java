@@ -41,7 +41,7 @@ final class TopologyTest {
         () -> orders.timestamps(it -> Instant.EPOCH).keyBy("other", it -> it, TEXT));
     refused("joined with themselves", () -> keyed.join(keyed, SECOND, (one, other) -> one, TEXT));
     refused(
-        "two formats",
+        "different formats",
         () ->
             orders
                 .keyBy("by-json", it -> 1L, Format.json(Long.class))
@@ -135,7 +135,7 @@ final class TopologyTest {
   void textIsUtf8OrRefused() {
     assertThat(TEXT.decode("\uFEFFKöln \uFFFD".getBytes(UTF_8))).isEqualTo("Köln \uFFFD");
     assertThat(Format.longs().decode("\uFEFF-12\r\n".getBytes(UTF_8))).isEqualTo(-12);
-    refused("no UTF-8", () -> TEXT.decode("Köln".getBytes(StandardCharsets.ISO_8859_1)));
+    refused("not UTF-8", () -> TEXT.decode("Köln".getBytes(StandardCharsets.ISO_8859_1)));
     refused("perhaps UTF-16", () -> TEXT.decode("Bonn".getBytes(StandardCharsets.UTF_16)));
   }
 

@@ -8,7 +8,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.test.context.BootstrapWith;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
-/** The server that belongs to a test's Spring application. Loaded only where there is Spring. */
+/**
+ * Finds the server of a test's Spring application. Loaded only if Spring is present.
+ */
 final class ApplicationServer {
 
   private ApplicationServer() {}

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** Gives tests their server: the one of their Spring application, or one for their class. */
+/**
+ * Provides tests with their server: that of their Spring application, or one per test class.
+ */
 final class EscrowExtension
     implements BeforeAllCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
 
@@ -38,7 +40,9 @@ final class EscrowExtension
     }
   }
 
-  /** JUnit 5.12 closes nothing by itself. */
+  /**
+   * JUnit 5.12 does not close stored resources automatically.
+   */
   @Override
   public void afterAll(ExtensionContext context) {
     EscrowServer server =
@@ -65,7 +69,9 @@ final class EscrowExtension
     return parameter.getParameter().getType() == TestClock.class ? server.clock() : server;
   }
 
-  /** One for a test and what runs before and after it. */
+  /**
+   * Returns one instance for a test and its before and after methods.
+   */
   private static Object steps(ExtensionContext context) {
     ExtensionContext.Store store = context.getStore(OURS);
     if (store.get(STEPS) == null) {

@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A server of a test, on free ports and in a JVM of its own; what it stores is deleted at its end.
- * The first start of a test run takes a few seconds, each other one well below a second. Not
- * thread-safe.
+ * A test server on free ports, in a separate JVM. Its data is deleted when it is closed. The first start in a test run takes a few seconds, and each further start well under a second. Not thread-safe.
  */
 public final class EscrowServer implements AutoCloseable {
 
@@ -26,8 +24,7 @@ public final class EscrowServer implements AutoCloseable {
   }
 
   /**
-   * Starts one and waits until it accepts messages.
-   *
+   * Starts a server and waits until it accepts messages.
    * @param settings such as {@code escrowmq.topics.auto-create=false}
    */
   public static EscrowServer start(String... settings) {
@@ -45,57 +42,79 @@ public final class EscrowServer implements AutoCloseable {
     }
   }
 
-  /** What clients are configured with: {@code host:port} of the name server role. */
+  /**
+   * Returns the name server address for clients, as {@code host:port}.
+   */
   public String address() {
     return server.nameServer();
   }
 
-  /** Where gRPC clients connect to: {@code host:port}. */
+  /**
+   * Returns the address for gRPC clients, as {@code host:port}.
+   */
   public String grpc() {
     return server.grpc();
   }
 
-  /** Base URL of the REST API. */
+  /**
+   * Returns the base URL of the REST API.
+   */
   public String http() {
     return server.http();
   }
 
-  /** The server's clock. */
+  /**
+   * Returns the server's clock.
+   */
   public TestClock clock() {
     return time -> server.order("advance", Long.toString(time.toMillis()));
   }
 
-  /** A topic, whether it exists or not. */
+  /**
+   * Returns a view of a topic, which need not exist.
+   */
   public TestTopic topic(String name) {
     return new TestTopic(server, name);
   }
 
-  /** Makes the next requests of a kind fail; none any more if {@code times} is 0. */
+  /**
+   * Makes the next requests of a kind fail; a {@code times} of 0 cancels pending failures.
+   */
   public void failNext(Request request, int times) {
     server.order("fail", request.word(), Integer.toString(times));
   }
 
-  /** What clients did with messages and transactions, a line each. */
+  /**
+   * Returns the clients' operations on messages and transactions, one line each.
+   */
   public List<String> timeLine() {
     return server.order("events");
   }
 
-  /** Ends the process as a power failure would, with SIGKILL. Its messages are still there. */
+  /**
+   * Kills the process with SIGKILL, to simulate a crash. The stored messages are kept.
+   */
   public void kill() {
     server.kill();
   }
 
-  /** Ends it as an operator does. */
+  /**
+   * Stops the server gracefully.
+   */
   public void stop() {
     server.stop();
   }
 
-  /** Starts it again after {@link #kill} or {@link #stop}, with its messages and addresses. */
+  /**
+   * Starts the server again after {@link #kill} or {@link #stop}, with the same messages and addresses.
+   */
   public void restart() {
     server.restart();
   }
 
-  /** The last lines that the server logged. */
+  /**
+   * Returns the last lines of the server's log.
+   */
   public String log() {
     return server.logTail();
   }

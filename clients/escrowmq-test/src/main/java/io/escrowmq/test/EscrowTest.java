@@ -9,10 +9,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives a test class a running server. In a test with Spring Boot the application is connected to
- * it by itself, and server and application context live equally long; else the server is there for
- * one class. Tests get it as a parameter of type {@link EscrowServer}, its clock as {@link
- * TestClock}.
+ * Provides a test class with a running server. In a Spring Boot test, the application is connected automatically, and the server lives as long as the application context. Otherwise the server lives for one test class. Tests receive the server as a parameter of type {@link EscrowServer}, and its clock as {@link TestClock}.
  */
 @Documented
 @Inherited

@@ -2,14 +2,22 @@ package io.escrowmq.test;
 
 import java.util.Locale;
 
-/** What a test can make fail. */
+/**
+ * The kinds of requests that a test can make fail.
+ */
 public enum Request {
-  /** The server refuses a message: sending fails. */
+  /**
+   * The server rejects a message, so the send fails.
+   */
   SEND,
-  /** A commit or rollback does not reach the server: it has to ask. */
+  /**
+   * A commit or rollback does not reach the server, which then has to check back.
+   */
   DECISION;
 
-  /** Its name in the server's language. */
+  /**
+   * Returns the name in the server's test commands.
+   */
   String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -17,12 +17,13 @@ import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program of the server: it is inside this library's jar, so that nothing of it is on the class
- * path of a test, and is unpacked once for each version.
+ * Locates the server's jar. It is nested in this library's jar, which keeps the server's classes off the test class path, and is extracted once per version.
  */
 final class ServerJar {
 
-  /** Names another server, for those who build one. */
+  /**
+   * The system property that selects another server jar, for server developers.
+   */
   private static final String PROPERTY = "escrowmq.server.jar";
 
   private static final String INSIDE = "escrowmq-server/";
@@ -30,7 +31,9 @@ final class ServerJar {
 
   private ServerJar() {}
 
-  /** Where it is. */
+  /**
+   * Returns the path of the server's jar.
+   */
   static Path path() {
     @Nullable String named = System.getProperty(PROPERTY);
     return named == null ? unpacked(library()) : Path.of(named);
@@ -86,7 +89,9 @@ final class ServerJar {
     }
   }
 
-  /** The program last: where it is, all else is there too. */
+  /**
+   * The main jar is moved into place last, so its presence proves that the extraction is complete.
+   */
   private static void unpack(JarFile jar, List<JarEntry> files, Path home) throws IOException {
     for (JarEntry entry : files) {
       Path target = home.resolve(entry.getName().substring(INSIDE.length())).normalize();

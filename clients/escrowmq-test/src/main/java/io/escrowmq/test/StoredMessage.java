@@ -6,13 +6,12 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A message that consumers can see.
- *
- * @param queue number of its queue
- * @param offset its place there
- * @param tag empty if it has none
- * @param keys empty if it has none
- * @param text its body, read as UTF-8
+ * A message that is visible to consumers.
+ * @param queue the number of its queue
+ * @param offset its offset in that queue
+ * @param tag empty if there is none
+ * @param keys empty if there are none
+ * @param text the body, decoded as UTF-8
  */
 public record StoredMessage(int queue, long offset, String tag, List<String> keys, String text) {
 
@@ -22,7 +21,9 @@ public record StoredMessage(int queue, long offset, String tag, List<String> key
     keys = List.copyOf(keys);
   }
 
-  /** From a line of the server's answer. */
+  /**
+   * Parses a line of the server's response.
+   */
   static StoredMessage parse(String line) {
     String[] fields = line.split("\t", FIELDS);
     return new StoredMessage(

@@ -6,8 +6,7 @@ import java.time.Duration;
 public interface TestClock {
 
   /**
-   * Lets time pass at once: delayed messages, retries and questions about open transactions that
-   * become due by it happen immediately. Connected clients stay so.
+   * Advances the clock. Delayed messages, retries and check-backs that become due happen immediately. Connected clients stay connected.
    */
   void advance(Duration time);
 }

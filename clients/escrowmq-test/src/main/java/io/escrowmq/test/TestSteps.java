@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays the other services of a saga against the real server. A test with {@link EscrowTest} and a
- * Spring application gets one as a parameter. Thread-safe.
+ * Stubs the other services of a saga against the real server. A test with {@link EscrowTest} and a
+ * Spring application receives an instance as a parameter. Thread-safe.
  *
  * <pre>{@code
  * steps.on("book-flight").answer(new Seat("EM7", 19_900));
@@ -47,7 +47,9 @@ public final class TestSteps implements AutoCloseable {
   private final Map<String, Subscription> listened = new ConcurrentHashMap<>();
   private final Map<List<String>, Course> courses = new ConcurrentHashMap<>();
 
-  /** Plays no step yet. */
+  /**
+   * Creates an instance without stubbed steps.
+   */
   public TestSteps(EscrowServer server, SagaJson json) {
     this(server, json, step -> false);
   }
@@ -73,10 +75,8 @@ public final class TestSteps implements AutoCloseable {
   }
 
   /**
-   * A step that the application itself does not serve. One that no test plays stays silent until
-   * its time limit.
-   *
-   * @throws IllegalStateException if the application serves it
+   * Returns the stub for a step that the application does not serve. A step that is not stubbed does not respond until it times out.
+   * @throws IllegalStateException if the application serves the step
    */
   public Played on(String step) {
     if (servedByApplication.test(step)) {
@@ -88,7 +88,9 @@ public final class TestSteps implements AutoCloseable {
     return played.computeIfAbsent(step, Played::new);
   }
 
-  /** The saga with this name and key; it need not have started yet. */
+  /**
+   * Returns the saga with this name and key, which need not have started yet.
+   */
   public Course saga(String name, String key) {
     listened.computeIfAbsent(
         name,
@@ -111,7 +113,9 @@ public final class TestSteps implements AutoCloseable {
     client.close();
   }
 
-  /** What a step says from now on. */
+  /**
+   * The stub of a step, which defines how the step responds from now on.
+   */
   public final class Played {
     private final String name;
     private volatile @Nullable Callable<@Nullable Object> behaviour;
@@ -120,19 +124,25 @@ public final class TestSteps implements AutoCloseable {
       this.name = name;
     }
 
-    /** It is done, with this answer. */
+    /**
+     * Makes the step succeed with this result.
+     */
     public void answer(@Nullable Object answer) {
       play(() -> answer);
     }
 
-    /** It says no for good. */
+    /**
+     * Makes the step reject its command permanently.
+     */
     public void refuse(String reason) {
       play(() -> {
         throw new StepRefused(reason);
       });
     }
 
-    /** It fails, and the server tries it again after a second, then after two, and so on. */
+    /**
+     * Makes the step fail; the server retries it after one second, then after two, and so on.
+     */
     public void fail(String reason) {
       play(() -> {
         throw new IllegalStateException(reason);
@@ -164,7 +174,9 @@ public final class TestSteps implements AutoCloseable {
     }
   }
 
-  /** What becomes of one saga. Its methods wait up to 30 s, and throw {@link AssertionError}. */
+  /**
+   * Assertions on one saga. The methods wait up to 30 s, and throw {@link AssertionError}.
+   */
   public final class Course {
     private final List<String> nameAndKey;
     private final CompletableFuture<SagaEnd> end = new CompletableFuture<>();
@@ -176,7 +188,9 @@ public final class TestSteps implements AutoCloseable {
       this.nameAndKey = nameAndKey;
     }
 
-    /** All its steps get done. */
+    /**
+     * Asserts that all steps of the saga complete.
+     */
     public SagaEnd endsComplete() {
       SagaEnd found = ended();
       if (!found.complete()) {
@@ -186,10 +200,8 @@ public final class TestSteps implements AutoCloseable {
     }
 
     /**
-     * It turns back.
-     *
-     * @param steps of those that are played here, exactly these were done and then undone; in any
-     *     order
+     * Asserts that the saga is rolled back.
+     * @param steps exactly the stubbed steps that were done and then undone, in any order
      */
     public SagaEnd endsUndone(String... steps) {
       SagaEnd found = ended();
@@ -204,12 +216,14 @@ public final class TestSteps implements AutoCloseable {
       return commands.computeIfAbsent(step, first -> new CompletableFuture<>());
     }
 
-    /** The command that a step which is played here gets; waits only for that. */
+    /**
+     * Returns the command that a stubbed step receives. Waits only for that command, not for the end of the saga.
+     */
     public <C> C command(String step, Class<C> type) {
       String command = awaited("reached step " + step, commandOf(step));
       try {
         return type.cast(json.read(command, type));
-      } catch (Exception e) { // whatever the application's library throws
+      } catch (Exception e) { // any exception of the application's JSON library
         throw new AssertionError(
             "the command of step " + step + " is no " + type.getName() + ": " + command, e);
       }

@@ -9,16 +9,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
- * What a topic holds, and what a test expects of it. An expectation that is not met within ten
- * seconds fails with the server's time line; a machine so busy that the test can hardly look gets
- * more time.
+ * The messages of a topic, and assertions on them. An assertion that is not met within ten seconds fails with the server's timeline. On a machine so busy that the test can hardly poll, the timeout is extended.
  */
 public final class TestTopic {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration LOOK = Duration.ofMillis(10);
 
-  /** An idle machine looks more often within the ten seconds. */
+  /**
+   * An idle machine polls more often than this within the ten seconds.
+   */
   private static final int LEAST_LOOKS = 400;
 
   private final ServerProcess server;
@@ -29,12 +29,16 @@ public final class TestTopic {
     this.name = name;
   }
 
-  /** Messages that consumers can see at this moment, queue by queue. */
+  /**
+   * Returns the messages that are currently visible to consumers, queue by queue.
+   */
   public List<StoredMessage> messages() {
     return server.order("messages", name).stream().map(StoredMessage::parse).toList();
   }
 
-  /** Waits until as many messages are visible; more are a mistake. */
+  /**
+   * Waits until exactly this many messages are visible; more messages fail the assertion.
+   */
   public void hasMessages(int count) {
     await(count + " messages", messages -> messages.size() == count);
   }
@@ -47,7 +51,9 @@ public final class TestTopic {
         messages -> messages.stream().map(StoredMessage::text).sorted().toList().equals(wanted));
   }
 
-  /** Fails at once if a message is visible. */
+  /**
+   * Fails immediately if a message is visible.
+   */
   public void isEmpty() {
     List<StoredMessage> messages = messages();
     if (!messages.isEmpty()) {

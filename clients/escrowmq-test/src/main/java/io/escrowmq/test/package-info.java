@@ -1,6 +1,5 @@
 /**
- * A server for the tests of an application: {@link io.escrowmq.test.EscrowTest} on a test class
- * gives it one, {@link io.escrowmq.test.EscrowServer} is what a test can do with it.
+ * A server for application tests. {@link io.escrowmq.test.EscrowTest} on a test class provides the server, and {@link io.escrowmq.test.EscrowServer} controls it.
  */
 @NullMarked
 package io.escrowmq.test;

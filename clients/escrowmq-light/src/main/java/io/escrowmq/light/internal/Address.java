@@ -3,7 +3,9 @@ package io.escrowmq.light.internal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where a server listens. The name is looked up anew for each connection. */
+/**
+ * The host and port of a server. The host name is resolved again for each connection.
+ */
 public record Address(String host, int port) {
 
   /** Apache RocketMQ writes IPv6 addresses without brackets. */
@@ -11,7 +13,9 @@ public record Address(String host, int port) {
 
   private static final int HIGHEST_PORT = 65_535;
 
-  /** Throws {@link IllegalArgumentException} if it is not {@code host:port}. */
+  /**
+   * Parses an address. Throws {@link IllegalArgumentException} if the text is not {@code host:port}.
+   */
   public static Address parse(String text) {
     Matcher parts = FORM.matcher(text.strip());
     int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;

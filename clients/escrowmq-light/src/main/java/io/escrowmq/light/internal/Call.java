@@ -5,29 +5,36 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** One try of a request on one connection. Thread-safe. */
+/**
+ * One attempt of a request on one connection. Thread-safe.
+ */
 public final class Call {
 
-  /** Hears how a call ended, once. Must not block. */
+  /**
+   * Receives the result of an attempt exactly once. Must not block.
+   */
   public interface Receiver {
     void answered(Frame answer);
 
     /**
-     * No answer will be told.
-     *
-     * @param written false if the server has surely got nothing of it
+     * Called when the request fails without a response.
+     * @param written false if the server has certainly received no part of the request
      */
     void lost(IOException why, boolean written);
   }
 
-  /** Null once it was taken, to be written or not to be. */
+  /**
+   * Null once the frame has been taken, either for writing or to cancel the write.
+   */
   private final AtomicReference<@Nullable Bytes> unwritten;
 
   private final long sinceNanos;
   private final long limitNanos;
   private final Receiver receiver;
 
-  /** A frame. */
+  /**
+   * The encoded header and body of a frame.
+   */
   public record Bytes(ByteBuffer head, ByteBuffer body) {}
 
   public Call(Bytes frame, long nowNanos, long limitNanos, Receiver receiver) {
@@ -37,7 +44,9 @@ public final class Call {
     this.receiver = receiver;
   }
 
-  /** What is to be written; null if the call has ended meanwhile. */
+  /**
+   * Takes the frame to write. Returns null if the attempt has already failed.
+   */
   public @Nullable Bytes take() {
     return unwritten.getAndSet(null);
   }

@@ -2,7 +2,9 @@ package io.escrowmq.light.internal;
 
 import java.util.Set;
 
-/** Numbers and names of the protocol, see {@code docs/formats/remoting.md}. */
+/**
+ * The request codes, response codes and system topics of the protocol; see {@code docs/formats/remoting.md}.
+ */
 public final class Codes {
 
   public static final int SEND = 10;
@@ -63,41 +65,61 @@ public final class Codes {
 
   public static final int ROLLBACK = 12;
 
-  /** In place of a code: no server has refused. */
+  /**
+   * A placeholder code: no server has returned an error.
+   */
   public static final int NONE = -1;
 
-  /** Besides success, what a pull is answered when nothing is wrong. */
+  /**
+   * The response codes of a pull, besides success, that are not errors.
+   */
   public static final Set<Integer> NOTHING_PULLED = Set.of(NOT_FOUND, NONE_MATCHED, OFFSET_MOVED);
 
-  /** The same of a pop and a notification. */
+  /**
+   * The response codes of a pop or a notification, besides success, that are not errors.
+   */
   public static final Set<Integer> NOTHING_POPPED =
       Set.of(NOT_FOUND, NO_MESSAGE, POLLING_FULL, POLLING_TIMEOUT);
 
-  /** Its route names the brokers that create a topic when a message comes. */
+  /**
+   * The topic whose route lists the brokers that create topics automatically.
+   */
   public static final String TEMPLATE_TOPIC = "TBW102";
 
-  /** Questions about transactions come with it, and its route names every broker. */
+  /**
+   * The topic carried by the check-backs of multi-message transactions. Its route lists every broker.
+   */
   public static final String TRANSACTION_TOPIC = "EMQ_SYS_TX_JOINT";
 
-  /** Behind the name of a cluster. */
+  /**
+   * The suffix that is appended to the cluster name to form the reply topic.
+   */
   public static final String REPLY_TOPIC = "_REPLY_TOPIC";
 
-  /** Apache RocketMQ has the message then, but not on its disk or its replica. */
+  /**
+   * With these codes, Apache RocketMQ has stored the message but has not flushed or replicated it.
+   */
   private static final Set<Integer> STORED_UNSAFELY = Set.of(10, 11, 12);
 
   private Codes() {}
 
-  /** True if the same request may succeed a little later. */
+  /**
+   * Whether the same request may succeed after a short backoff.
+   */
   public static boolean isRetriable(int code) {
     return code == BUSY || code == NOT_SERVING || code == FLOW_CONTROL;
   }
 
-  /** True if something under the same key has happened before, and stands. */
+  /**
+   * Whether the request conflicts with an earlier operation under the same key.
+   */
   public static boolean isConflict(int code) {
     return code == KEY_USED || code == TRANSACTION_DECIDED || code == TRANSACTION_CONFLICT;
   }
 
-  /** True if a request that got this refusal may have been carried out all the same. */
+  /**
+   * Whether a request may have taken effect despite this error response.
+   */
   public static boolean leavesOpen(Frame refusal) {
     return refusal.code() == SYSTEM_ERROR
         || STORED_UNSAFELY.contains(refusal.code())

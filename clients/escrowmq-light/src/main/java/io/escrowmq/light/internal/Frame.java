@@ -4,11 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 
 /**
- * What a server sent: an answer, or a request of its own.
- *
- * @param opaque the number of the request
- * @param remark the reason of a refusal; may be empty
- * @param body on the heap, and this frame's alone
+ * A frame received from a server: a response or a server-initiated request.
+ * @param opaque the request id
+ * @param remark the reason for an error response; may be empty
+ * @param body a heap buffer owned by this frame
  */
 public record Frame(
     int code, int opaque, int flag, String remark, Map<String, String> fields, ByteBuffer body) {
@@ -24,12 +23,16 @@ public record Frame(
     return (flag & (ANSWER | ONE_WAY)) == 0;
   }
 
-  /** Empty if there is none. */
+  /**
+   * Returns a header field, or an empty string if the field is absent.
+   */
   public String field(String name) {
     return fields.getOrDefault(name, "");
   }
 
-  /** Throws {@link IllegalArgumentException} if there is no such number. */
+  /**
+   * Returns a numeric header field. Throws {@link IllegalArgumentException} if the field is absent or not a number.
+   */
   public long number(String name) {
     return Long.parseLong(field(name));
   }

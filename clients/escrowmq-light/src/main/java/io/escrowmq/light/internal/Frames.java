@@ -12,22 +12,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Writes and reads frames, as {@code docs/formats/remoting.md} draws them. Stateless. */
+/**
+ * Encodes and decodes frames as specified in {@code docs/formats/remoting.md}. Stateless.
+ */
 public final class Frames {
 
   /**
-   * Above the largest answer to a pop, and below what a peer with another protocol seems to say.
+   * Larger than the largest pop response, and smaller than the apparent frame length when the peer uses another protocol.
    */
   public static final int MOST_FRAME_BYTES = 512 << 20;
 
-  /** More is allocated only as it arrives. */
+  /**
+   * For larger frames, memory is allocated only as the data arrives.
+   */
   private static final int TRUSTED_BYTES = 8 << 20;
 
   private static final int JSON = 0;
   private static final int BINARY = 1;
   private static final byte JAVA = 0;
 
-  /** The release of RocketMQ whose protocol this is, 5.5.0, as the protocol counts them. */
+  /**
+   * The protocol's version number for RocketMQ 5.5.0, the release that this client follows.
+   */
   private static final short VERSION = 513;
 
   private static final int PREFIX_BYTES = 8;
@@ -36,10 +42,8 @@ public final class Frames {
   private Frames() {}
 
   /**
-   * All of a frame but its body. The binary header is cheaper for both sides, but Apache RocketMQ
-   * reads only 16 bits of its code.
-   *
-   * @param fields names and values in turns
+   * Encodes everything of a frame except the body. The binary header is cheaper for both sides, but Apache RocketMQ reads only 16 bits of its code, so larger codes use JSON.
+   * @param fields alternating names and values
    */
   public static ByteBuffer head(
       int code, int opaque, int flag, List<String> fields, int bodyBytes) {
@@ -87,9 +91,8 @@ public final class Frames {
   }
 
   /**
-   * Waits for the next frame.
-   *
-   * @throws ProtocolException if the bytes are no frame
+   * Blocks until the next frame has been read.
+   * @throws ProtocolException if the bytes are not a valid frame
    * @throws EOFException if the stream ends
    */
   public static Frame read(InputStream in) throws IOException {
@@ -152,14 +155,18 @@ public final class Frames {
         body);
   }
 
-  /** The next bytes of a buffer on the heap, as UTF-8. */
+  /**
+   * Reads the next bytes of a heap buffer as UTF-8.
+   */
   public static String text(ByteBuffer from, int length) {
     int at = from.arrayOffset() + from.position();
     skip(from, length);
     return new String(from.array(), at, length, UTF_8);
   }
 
-  /** A view of the next bytes. */
+  /**
+   * Returns a view of the next bytes and advances the position.
+   */
   public static ByteBuffer take(ByteBuffer from, int length) {
     int at = from.position();
     skip(from, length);

@@ -6,33 +6,45 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * A consumer group as one client takes part in it, and the requests that it makes for that (source:
- * the request headers of Apache RocketMQ 5.x).
- *
- * @param selections one for each topic
+ * One client's subscription in a consumer group, with factories for the consumer requests (source: the request headers of Apache RocketMQ 5.x).
+ * @param selections one filter per topic
  */
 public record Group(String name, Manner manner, List<Selection> selections) {
 
-  /** How long a broker keeps a pull or a notification while there is nothing. */
+  /**
+   * How long a broker suspends a pull or a notification while no message is available.
+   */
   public static final long WAIT_MS = 10_000;
 
-  /** In place of an offset: the broker is told none. */
+  /**
+   * A placeholder for an absent offset. No offset is sent to the broker.
+   */
   public static final long NO_OFFSET = -1;
 
-  /** One larger message comes alone. */
+  /**
+   * A message larger than this limit is returned alone.
+   */
   private static final int MOST_PULLED_BYTES = 512 << 10;
 
   private static final int COMMITS = 1;
   private static final int MAY_WAIT = 2;
   private static final int HAS_SELECTION = 4;
 
-  /** How members get their messages. */
+  /**
+   * How the members of a group receive messages.
+   */
   public enum Manner {
-    /** The broker lends single messages to whoever asks. */
+    /**
+     * The broker leases single messages to any member that requests them.
+     */
     POP,
-    /** Members share out the queues, and a listener is called. */
+    /**
+     * The queues are assigned among the members, and the client calls a listener.
+     */
     PULL,
-    /** The same, and the application asks for messages. */
+    /**
+     * The queues are assigned among the members, and the application polls for messages.
+     */
     POLL,
     /** Each member reads all queues. */
     BROADCAST
@@ -42,12 +54,16 @@ public record Group(String name, Manner manner, List<Selection> selections) {
     selections = List.copyOf(selections);
   }
 
-  /** Where brokers put the messages that members have sent back. */
+  /**
+   * Returns the topic in which brokers store the messages that members have sent back.
+   */
   public String retryTopic() {
     return "%RETRY%" + name;
   }
 
-  /** The same, and all of its {@link #retryTopic}. */
+  /**
+   * Returns a copy that also subscribes to all messages of the {@link #retryTopic}.
+   */
   public Group withRetries() {
     return new Group(
         name,
@@ -55,7 +71,9 @@ public record Group(String name, Manner manner, List<Selection> selections) {
         Stream.concat(selections.stream(), Stream.of(selection(retryTopic()))).distinct().toList());
   }
 
-  /** What the group wants of a topic; everything if it has said nothing. */
+  /**
+   * Returns the group's filter for a topic. The default accepts all messages.
+   */
   public Selection selection(String topic) {
     return selections.stream()
         .filter(it -> it.topic().equals(topic))
@@ -63,7 +81,9 @@ public record Group(String name, Manner manner, List<Selection> selections) {
         .orElseGet(() -> Selection.all(topic));
   }
 
-  /** Makes a client a member. Brokers add up what the heartbeats of a connection say. */
+  /**
+   * Builds the heartbeat that registers a client as a member. Brokers accumulate the registrations from all heartbeats of a connection.
+   */
   public Request heartbeat(String clientId) {
     String type =
         switch (manner) {
@@ -87,17 +107,23 @@ public record Group(String name, Manner manner, List<Selection> selections) {
                     selections.stream().map(Selection::json).toList()));
   }
 
-  /** Ends a membership. */
+  /**
+   * Builds the request that unregisters a member.
+   */
   public Request leaving(String clientId) {
     return about(Codes.UNREGISTER).with("clientID", clientId);
   }
 
-  /** Asks for the ids of all members. */
+  /**
+   * Builds the request for the ids of all members.
+   */
   public Request members() {
     return about(Codes.MEMBERS);
   }
 
-  /** Is refused if the broker cannot read the selection. */
+  /**
+   * Builds a request that the broker rejects if it cannot parse the filter.
+   */
   public Request check(Selection selection, String clientId) {
     return new Request(Codes.CHECK_SELECTION)
         .withBody(
@@ -105,7 +131,9 @@ public record Group(String name, Manner manner, List<Selection> selections) {
                 .formatted(Json.quote(clientId), Json.quote(name), selection.json()));
   }
 
-  /** Lends up to so many messages for a time. It does not wait, so who dies holds no others. */
+  /**
+   * Builds a pop that leases up to {@code count} messages. The pop does not long-poll, so no messages are leased to a client that crashed while waiting.
+   */
   public Request pop(Selection selection, int count, long leaseMs, long nowMs) {
     return popping(Codes.POP, selection, 0, nowMs)
         .with("maxMsgNums", count)
@@ -113,7 +141,9 @@ public record Group(String name, Manner manner, List<Selection> selections) {
         .with("initMode", 0);
   }
 
-  /** Waits until a pop may find something. */
+  /**
+   * Builds a long poll that returns when a pop may find messages.
+   */
   public Request notification(Selection selection, long waitMs, long nowMs) {
     return popping(Codes.NOTIFICATION, selection, waitMs, nowMs);
   }
@@ -130,9 +160,8 @@ public record Group(String name, Manner manner, List<Selection> selections) {
   }
 
   /**
-   * Reads up to so many messages from an offset on, and waits if there are none.
-   *
-   * @param done the group has worked on all before this offset; or {@link #NO_OFFSET}
+   * Builds a long poll for up to {@code count} messages, starting at an offset.
+   * @param done the offset to commit, before which all messages are processed; or {@link #NO_OFFSET}
    */
   public Request pull(QueueName queue, long from, int count, long done) {
     Selection selection = selection(queue.topic());
@@ -149,13 +178,15 @@ public record Group(String name, Manner manner, List<Selection> selections) {
         .within(WAIT_MS + Request.USUAL_LIMIT_MS);
   }
 
-  /** Says that the group has worked on all messages before the offset. */
+  /**
+   * Builds an offset commit: the group has processed all messages before the offset.
+   */
   public Request commit(QueueName queue, long offset) {
     return about(Codes.COMMIT_OFFSET, queue).with("commitOffset", offset);
   }
 
   /**
-   * A request about a queue, such as {@link Codes#COMMITTED_OFFSET} or {@link Codes#MAX_OFFSET}.
+   * Builds a request about a queue, such as {@link Codes#COMMITTED_OFFSET} or {@link Codes#MAX_OFFSET}.
    */
   public Request about(int code, QueueName queue) {
     return about(code).with("topic", queue.topic()).with("queueId", queue.id());
@@ -165,7 +196,9 @@ public record Group(String name, Manner manner, List<Selection> selections) {
     return new Request(code).with("consumerGroup", name);
   }
 
-  /** {@link Codes#LOCK} or {@link Codes#UNLOCK}: the queue is this client's alone, or no longer. */
+  /**
+   * Builds a {@link Codes#LOCK} or {@link Codes#UNLOCK} request for exclusive access to a queue.
+   */
   public Request locking(int code, QueueName queue, String clientId) {
     return new Request(code)
         .withBody(
@@ -174,8 +207,7 @@ public record Group(String name, Manner manner, List<Selection> selections) {
   }
 
   /**
-   * Has the broker copy a message for another attempt, or to the dead letters.
-   *
+   * Builds a request that makes the broker copy a message for a retry or to the dead letters.
    * @param delayLevel see {@link DelayLevels}
    */
   public Request sendBack(StoredMessage message, int delayLevel) {
@@ -188,10 +220,8 @@ public record Group(String name, Manner manner, List<Selection> selections) {
   }
 
   /**
-   * The same as {@link #sendBack}, but it brings the message, and says how often it has failed. Its
-   * pause is the usual one, unless it has a number.
-   *
-   * @param most attempts; empty for the group's limit
+   * Like {@link #sendBack}, but the request carries the message and its number of failed attempts. The default backoff applies unless the delay is a standard level.
+   * @param most the maximum number of attempts; empty for the group's limit
    */
   public Request copy(StoredMessage message, int delayLevel, int attempts, OptionalInt most) {
     Map<String, String> properties = Properties.all(message.properties());

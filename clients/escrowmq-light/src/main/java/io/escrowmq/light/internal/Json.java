@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A value of the JSON that servers send: routes and headers. What is missing reads as empty.
- *
- * @param text of a string, a number or a truth value
- * @param members of an object
- * @param items of an array; of an object whose names are objects, these with their values as texts
+ * A JSON value in the routes and headers that servers send. Missing values read as empty.
+ * @param text the text of a string, number or boolean
+ * @param members the members of an object
+ * @param items the elements of an array; for an object whose keys are objects, those keys, each with its value as the text
  */
 public record Json(String text, Map<String, Json> members, List<Json> items) {
 
@@ -19,9 +18,8 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
   private static final int DEEPEST = 32;
 
   /**
-   * Reads a text. Names need no quotes: Apache RocketMQ writes numbers and objects there.
-   *
-   * @throws IllegalArgumentException if it is no JSON
+   * Parses JSON. Keys need no quotes, because Apache RocketMQ writes numbers and objects as keys.
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static Json parse(String text) {
     Parser parser = new Parser(text);
@@ -44,7 +42,9 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
     return members;
   }
 
-  /** A text as a string of JSON. */
+  /**
+   * Encodes a text as a JSON string.
+   */
   public static String quote(String text) {
     StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
     for (int i = 0; i < text.length(); i++) {
@@ -62,7 +62,9 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
     return members.getOrDefault(name, NOTHING);
   }
 
-  /** 0 if it is missing; throws {@link IllegalArgumentException} if it is something else. */
+  /**
+   * Returns the value as an integer, or 0 if the value is missing. Throws {@link IllegalArgumentException} for any other text.
+   */
   public int number() {
     return text.isEmpty() ? 0 : Integer.parseInt(text);
   }
@@ -185,7 +187,9 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
       return text.charAt(at++);
     }
 
-    /** The next character that is no blank. */
+    /**
+     * Skips whitespace and returns the next character without consuming it.
+     */
     int peek() {
       while (at < text.length() && text.charAt(at) <= ' ') {
         at++;
@@ -206,7 +210,7 @@ public record Json(String text, Map<String, Json> members, List<Json> items) {
     }
 
     IllegalArgumentException malformed() {
-      return new IllegalArgumentException("no JSON at character " + at);
+      return new IllegalArgumentException("malformed JSON at character " + at);
     }
   }
 }

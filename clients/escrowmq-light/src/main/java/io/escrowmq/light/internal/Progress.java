@@ -5,19 +5,22 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * How far a member has come in a queue whose messages end in any order. Once it is closed, no
- * further message begins. Thread-safe.
+ * Tracks a member's position in a queue whose messages may finish in any order. After closing, no further message starts. Thread-safe.
  */
 public final class Progress {
 
-  /** Fetched, and not done. */
+  /**
+   * The offsets that are fetched but not finished.
+   */
   private final NavigableSet<Long> open = new TreeSet<>();
 
   private long next = Group.NO_OFFSET;
   private int running;
   private boolean closed;
 
-  /** Messages have come, or none; the next pull begins at {@code end}. False if it is closed. */
+  /**
+   * Records the messages of a pull, possibly none; the next pull starts at {@code end}. Returns false if the tracker is closed.
+   */
   public synchronized boolean fetched(List<StoredMessage> messages, long end) {
     if (!closed) {
       messages.forEach(message -> open.add(message.offset()));
@@ -26,60 +29,78 @@ public final class Progress {
     return !closed;
   }
 
-  /** Where the next pull begins. */
+  /**
+   * Returns the offset of the next pull.
+   */
   public synchronized long next() {
     return next;
   }
 
   /**
-   * All messages before this offset are done; {@link Group#NO_OFFSET} before the start is known.
+   * Returns the offset before which all messages are finished, or {@link Group#NO_OFFSET} until the start offset is known.
    */
   public synchronized long done() {
     return open.isEmpty() ? next : open.first();
   }
 
-  /** So many messages would come again if the member died. */
+  /**
+   * Returns the number of messages that would be redelivered if the member crashed.
+   */
   public synchronized long span() {
     return next - done();
   }
 
-  /** A listener is about to get a message; false if it must not. */
+  /**
+   * Records that a listener is about to process a message. Returns false if the tracker is closed and the message must not start.
+   */
   public synchronized boolean begin() {
     running += closed ? 0 : 1;
     return !closed;
   }
 
-  /** A message that has begun is done. */
+  /**
+   * Records that a started message is finished.
+   */
   public synchronized void finish(long offset) {
     open.remove(offset);
     running--;
   }
 
-  /** A message that has begun is left to the queue's next owner. */
+  /**
+   * Records that a started message is left to the queue's next owner.
+   */
   public synchronized void abort() {
     running--;
   }
 
-  /** False if it was closed before. */
+  /**
+   * Closes the tracker. Returns false if it was already closed.
+   */
   public synchronized boolean close() {
     boolean first = !closed;
     closed = true;
     return first;
   }
 
-  /** Closes it, and the queue's next owner begins at this offset, whatever is open. */
+  /**
+   * Closes the tracker and discards the unfinished offsets, so that the queue's next owner starts at this offset.
+   */
   public synchronized void moveTo(long offset) {
     closed = true;
     open.clear();
     next = offset;
   }
 
-  /** True after {@link #close}. */
+  /**
+   * Whether the tracker is closed.
+   */
   public synchronized boolean isClosed() {
     return closed;
   }
 
-  /** True if no listener has a message. */
+  /**
+   * Whether no listener is processing a message.
+   */
   public synchronized boolean isQuiet() {
     return running == 0;
   }

@@ -7,8 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The properties of a message as the protocol writes them, {@code name 0x01 value 0x02 ...}, and
- * the names that are not the application's (source: {@code MessageConst} of Apache RocketMQ 5.x).
+ * Encodes and decodes message properties in the wire format, {@code name 0x01 value 0x02 ...}, and defines the reserved names (source: {@code MessageConst} of Apache RocketMQ 5.x).
  */
 public final class Properties {
 
@@ -32,7 +31,9 @@ public final class Properties {
 
   private static final List<String> RESERVED_PREFIXES = List.of("EMQ_", "TIMER_", "__", "_SYS_");
 
-  /** The official client refuses these from applications. */
+  /**
+   * The names that the official client rejects as user properties.
+   */
   private static final Set<String> OF_THE_PROTOCOL =
       namesIn(
           """
@@ -46,7 +47,9 @@ public final class Properties {
           TRAN_PREPARED_QUEUE_OFFSET TTL UNIQ_KEY WAIT _SYS_MSG_PRIORITY_ __BORNHOST __CRC32# __LITE_TOPIC
           """);
 
-  /** It lets these pass, although servers read or write them. */
+  /**
+   * The names that the official client accepts although servers read or write them.
+   */
   private static final Set<String> OF_SERVERS =
       namesIn(
           """
@@ -60,31 +63,41 @@ public final class Properties {
     return Set.of(text.strip().split("\\s+", -1));
   }
 
-  /** True if the name means something to a server, or may one day. */
+  /**
+   * Whether servers use the name or reserve it for future use.
+   */
   public static boolean isReserved(String name) {
     return isOfTheProtocol(name)
         || OF_SERVERS.contains(name)
         || RESERVED_PREFIXES.stream().anyMatch(name::startsWith);
   }
 
-  /** True for those reserved names that no application could ever give a property. */
+  /**
+   * Whether the name is one of the reserved names that applications have never been able to set.
+   */
   public static boolean isOfTheProtocol(String name) {
     return OF_THE_PROTOCOL.contains(name);
   }
 
-  /** True if a name or a value would end before its end. */
+  /**
+   * Whether the text contains a separator, which would truncate a name or a value.
+   */
   public static boolean hasSeparator(String text) {
     return text.indexOf(NAME_END) >= 0 || text.indexOf(VALUE_END) >= 0;
   }
 
-  /** The text with one more property; an earlier one of that name is left out. */
+  /**
+   * Returns the encoded properties with one property added or replaced.
+   */
   public static String with(String text, String name, String value) {
     int at = indexOf(text, name);
     String others = at < 0 ? text : text.substring(0, at) + text.substring(endOf(text, at) + 1);
     return others + name + NAME_END + value + VALUE_END;
   }
 
-  /** Of a name that is there twice, the last value counts. */
+  /**
+   * Returns a property's value. If the name occurs more than once, the last value wins.
+   */
   public static Optional<String> find(String text, String name) {
     int at = indexOf(text, name);
     return at < 0
@@ -108,7 +121,9 @@ public final class Properties {
     return end < 0 ? text.length() : end;
   }
 
-  /** As the protocol writes them. */
+  /**
+   * Encodes properties in the wire format.
+   */
   public static String text(Map<String, String> properties) {
     StringBuilder text = new StringBuilder();
     properties.forEach(
@@ -116,7 +131,9 @@ public final class Properties {
     return text.toString();
   }
 
-  /** All of them, in their order, in a map that is the caller's. */
+  /**
+   * Decodes all properties, in order, into a new mutable map.
+   */
   public static Map<String, String> all(String text) {
     Map<String, String> all = new LinkedHashMap<>();
     for (String property : text.split(String.valueOf(VALUE_END), -1)) {
@@ -129,10 +146,8 @@ public final class Properties {
   }
 
   /**
-   * The text, if it can travel in a property and come out the same.
-   *
-   * @throws IllegalArgumentException if it is empty, or has a control character or half of a
-   *     surrogate pair
+   * Returns the text after checking that it survives encoding as a property.
+   * @throws IllegalArgumentException if the text is empty, or contains a control character or an unpaired surrogate
    */
   public static String checked(String what, String text) {
     boolean fit = !text.isEmpty();
@@ -143,7 +158,7 @@ public final class Properties {
     if (!fit) {
       throw new IllegalArgumentException(
           what
-              + " is empty, or has a control character or half a character; put such text into the body");
+              + " is empty, or has a control character or an unpaired surrogate; put such" + " text into the body");
     }
     return text;
   }

@@ -4,10 +4,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One queue of a topic. All members of a group sort queues in the same way, official ones too.
- *
- * @param broker its name
- * @param id counted from 0 on that broker
+ * Identifies one queue of a topic. All members of a group, including official consumers, sort queues in the same order.
+ * @param broker the broker name
+ * @param id the queue id on that broker, starting at 0
  */
 public record QueueName(String topic, String broker, int id) implements Comparable<QueueName> {
 
@@ -16,18 +15,18 @@ public record QueueName(String topic, String broker, int id) implements Comparab
           .thenComparing(QueueName::broker)
           .thenComparingInt(QueueName::id);
 
-  /** As requests and answers write it. */
+  /**
+   * Parses the JSON form used in requests and responses.
+   */
   public static QueueName of(Json json) {
     return new QueueName(
         json.get("topic").text(), json.get("brokerName").text(), json.get("queueId").number());
   }
 
   /**
-   * The queues of one member: a block of neighbours, and the first members get one more if the
-   * numbers do not divide (source: the strategy AVG of Apache RocketMQ).
-   *
-   * @param all sorted
-   * @param self the member's place among the sorted ids of all members
+   * Returns the queues assigned to one member: a contiguous range, with one extra queue for the first members if the queues do not divide evenly (source: the AVG strategy of Apache RocketMQ).
+   * @param all all queues, sorted
+   * @param self the member's index among the sorted ids of all members
    */
   public static List<QueueName> share(List<QueueName> all, int self, int members) {
     int least = all.size() / members;

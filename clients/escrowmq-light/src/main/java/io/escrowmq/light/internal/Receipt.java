@@ -21,19 +21,22 @@ import java.util.stream.Stream;
  */
 public record Receipt(Pop pop, long offset, long endsNanos) {
 
-  /** Brokers take no longer a set of bits. */
+  /**
+   * The longest bit set that brokers accept.
+   */
   private static final int MOST_DISTANCE = 32 * 1024;
 
   /**
-   * The common part.
-   *
+   * The part shared by the receipts of one queue in one response.
    * @param start the offset of the first message
    * @param retry "0", unless Apache RocketMQ has copied the message into a retry topic
    */
   public record Pop(
       int queue, long start, long popTimeMs, long invisibleMs, long generation, String retry) {
 
-    /** As an answer to a pop, or to the change of a lease, says it. */
+    /**
+     * Reads the data from the response to a pop or a lease change.
+     */
     static Pop of(Frame answer, int queue, long start, String retry) {
       return new Pop(
           queue,
@@ -49,7 +52,9 @@ public record Receipt(Pop pop, long offset, long endsNanos) {
     }
   }
 
-  /** Those of the messages in the answer to a pop, in their order. */
+  /**
+   * Returns the receipts of the messages in a pop response, in the same order.
+   */
   public static List<Receipt> allOf(Frame answer, List<StoredMessage> messages, long nowNanos) {
     Map<Integer, Pop> pops = new HashMap<>();
     for (String entry : answer.field("startOffsetInfo").split(";", -1)) {
@@ -94,12 +99,16 @@ public record Receipt(Pop pop, long offset, long endsNanos) {
     return new Receipt(pop, Long.parseLong(parts[7]), endsNanos);
   }
 
-  /** Asks that the message be invisible to the group for so long from now on. */
+  /**
+   * Builds a request that makes the message invisible to the group for the given time, counted from the request.
+   */
   public Request change(String group, String origin, String broker, long invisibleMs) {
     return about(Codes.CHANGE_LEASE, group, origin, broker).with("invisibleTime", invisibleMs);
   }
 
-  /** A request about this delivery of a message of the topic {@code origin}. */
+  /**
+   * Builds a request about this delivery of a message of the topic {@code origin}.
+   */
   public Request about(int code, String group, String origin, String broker) {
     String topic =
         pop.retry().equals("0")
@@ -125,13 +134,17 @@ public record Receipt(Pop pop, long offset, long endsNanos) {
         .with("extraInfo", text);
   }
 
-  /** The receipt that takes the place of this one after such a change. */
+  /**
+   * Returns the receipt that replaces this one after a lease change.
+   */
   public Receipt changedBy(Frame answer, long nowNanos) {
     return new Receipt(
         Pop.of(answer, pop.queue(), offset, pop.retry()), offset, endOf(answer, nowNanos));
   }
 
-  /** Says that these messages are done. */
+  /**
+   * Builds a batch acknowledgement for these receipts.
+   */
   public static Request acknowledgement(
       String group, String topic, String broker, List<Receipt> receipts) {
     Map<Pop, BitSet> bits = new LinkedHashMap<>();

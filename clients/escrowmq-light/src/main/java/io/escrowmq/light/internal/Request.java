@@ -5,16 +5,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is asked of a server. Filled by one thread, and not changed once it was sent. */
+/**
+ * A request to a server. Built by one thread and not modified after it is sent.
+ */
 public final class Request {
 
-  /** How long the first try of a request waits for its answer, unless it says otherwise. */
+  /**
+   * The default timeout of a request's first attempt.
+   */
   public static final long USUAL_LIMIT_MS = 3_000;
 
-  /** The broker chooses: by the ordering key if there is one, else in turns. */
+  /**
+   * Lets the broker choose the queue: by the ordering key if there is one, otherwise round-robin.
+   */
   public static final int ANY_QUEUE = -1;
 
-  /** Asked for a topic that a message creates. */
+  /**
+   * The number of queues requested for an automatically created topic.
+   */
   public static final int NEW_QUEUES = 4;
 
   private static final byte[] EMPTY = {};
@@ -42,7 +50,9 @@ public final class Request {
     return with(name, Boolean.toString(value));
   }
 
-  /** With the fields of every request that brings messages. */
+  /**
+   * Adds the fields common to all requests that carry messages.
+   */
   public Request sending(
       String producerGroup, String topic, int queue, long bornMs, int systemFlag) {
     return with("producerGroup", producerGroup)
@@ -73,7 +83,9 @@ public final class Request {
     return code;
   }
 
-  /** Names and values in turns. */
+  /**
+   * Returns the header fields as alternating names and values.
+   */
   public List<String> fields() {
     return fields;
   }

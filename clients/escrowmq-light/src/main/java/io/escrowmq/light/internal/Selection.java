@@ -6,23 +6,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which messages of a topic a group wants.
- *
+ * A group's message filter for one topic.
  * @param type {@code TAG} or {@code SQL92}
- * @param expression as the server reads it
- * @param tags those that the expression names; empty if tags do not matter
+ * @param expression the expression sent to the server
+ * @param tags the tags in the expression; empty if the filter is not by tag
  */
 public record Selection(String topic, String type, String expression, Set<String> tags) {
 
   private static final String ALL = "*";
   private static final String TAG = "TAG";
 
-  /** Every message. */
+  /**
+   * Returns a filter that accepts every message.
+   */
   public static Selection all(String topic) {
     return new Selection(topic, TAG, ALL, Set.of());
   }
 
-  /** Those with one of the tags, which have {@code ||} between them; all for {@code *} or none. */
+  /**
+   * Returns a filter for tags separated by {@code ||}. A blank expression or {@code *} accepts every message.
+   */
   public static Selection tags(String topic, String expression) {
     Set<String> tags =
         Stream.of(expression.split("\\|\\|", -1))
@@ -34,24 +37,32 @@ public record Selection(String topic, String type, String expression, Set<String
         : new Selection(topic, TAG, expression.strip(), tags);
   }
 
-  /** Those whose properties meet a condition; all if there is none. */
+  /**
+   * Returns a filter for an SQL condition on properties. A blank condition accepts every message.
+   */
   public static Selection where(String topic, String condition) {
     return condition.isBlank()
         ? all(topic)
         : new Selection(topic, "SQL92", condition.strip(), Set.of());
   }
 
-  /** True if it leaves nothing out. */
+  /**
+   * Whether the filter accepts every message.
+   */
   public boolean isAll() {
     return !isCondition() && expression.equals(ALL);
   }
 
-  /** True if it is SQL. */
+  /**
+   * Whether the filter is an SQL condition.
+   */
   public boolean isCondition() {
     return !type.equals(TAG);
   }
 
-  /** Whether a message that a broker gave is really wanted: brokers compare only hashes of tags. */
+  /**
+   * Whether a delivered message really matches the tags. Brokers compare only tag hashes.
+   */
   public boolean takes(StoredMessage message) {
     return tags.isEmpty() || message.property(Properties.TAG).filter(tags::contains).isPresent();
   }

@@ -13,8 +13,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs requests as RocketMQ's clients do: the values of all fields in the order of their names and
- * then the body, under HMAC-SHA1 with the user's secret. Thread-safe.
+ * Signs requests as RocketMQ clients do: an HMAC-SHA1, keyed with the user's secret, over the field values sorted by field name and then the body. Thread-safe.
  */
 public final class Signer {
 
@@ -28,7 +27,9 @@ public final class Signer {
     this.key = new SecretKeySpec(secret.getBytes(UTF_8), ALGORITHM);
   }
 
-  /** The request's fields, with user and signature. */
+  /**
+   * Returns the request's fields plus the user name and the signature.
+   */
   public List<String> fieldsOf(Request request) {
     List<String> fields = new ArrayList<>(request.fields());
     Collections.addAll(fields, "AccessKey", user);

@@ -18,11 +18,10 @@ import java.util.Optional;
 import java.util.zip.InflaterInputStream;
 
 /**
- * A message as brokers store and hand it out; {@code docs/formats/remoting.md} draws it.
- *
- * @param earlierAttempts deliveries to the group before this one
- * @param body as it is stored, perhaps compressed; a view of the frame
- * @param bytes all of it; a view too
+ * A message in the format in which brokers store and deliver it; see {@code docs/formats/remoting.md}.
+ * @param earlierAttempts the number of previous deliveries to the group
+ * @param body the body as stored, possibly compressed; a view of the frame
+ * @param bytes the whole encoded message; also a view
  */
 public record StoredMessage(
     String topic,
@@ -35,7 +34,9 @@ public record StoredMessage(
     String properties,
     ByteBuffer bytes) {
 
-  /** A body that is larger when it is unpacked is refused. */
+  /**
+   * A body that decompresses to more than this size is rejected.
+   */
   public static final int MOST_UNPACKED_BYTES = 64 << 20;
 
   private static final int MAGIC_OF_LONG_TOPICS = 0xDAA320AB;
@@ -43,7 +44,9 @@ public record StoredMessage(
   private static final int SYSTEM_FLAG_AT = 36;
   private static final int BORN_HOST_AT = 48;
 
-  /** Up to the length of the body, where both hosts have IPv4. */
+  /**
+   * The size of the fields before the body length, if both hosts are IPv4.
+   */
   private static final int HEAD_BYTES = 84;
 
   private static final int COMPRESSED = 0x1;
@@ -53,9 +56,8 @@ public record StoredMessage(
   private static final int ZLIB = 0x300;
 
   /**
-   * The messages of an answer.
-   *
-   * @throws IllegalArgumentException if their lengths do not add up
+   * Decodes the messages in a response body.
+   * @throws IllegalArgumentException if the lengths are inconsistent
    */
   public static List<StoredMessage> allOf(ByteBuffer bytes) {
     ByteBuffer in = bytes.duplicate();
@@ -70,7 +72,9 @@ public record StoredMessage(
     return all;
   }
 
-  /** One that was never stored, such as a reply: it has no place and no hosts. */
+  /**
+   * Creates a message that was never stored, such as a reply. The message has no position and no hosts.
+   */
   public static StoredMessage unstored(
       String topic, ByteBuffer body, String properties, int systemFlag, long bornMs) {
     byte[] name = topic.getBytes(UTF_8);
@@ -101,7 +105,7 @@ public record StoredMessage(
         in,
         hostBytes(systemFlag & BORN_HOST_V6) + Long.BYTES + hostBytes(systemFlag & STORE_HOST_V6));
     int earlierAttempts = in.getInt();
-    Frames.skip(in, Long.BYTES); // the handle of its transaction
+    Frames.skip(in, Long.BYTES); // transaction handle
     ByteBuffer body = Frames.take(in, in.getInt());
     String topic =
         Frames.text(
@@ -111,23 +115,31 @@ public record StoredMessage(
         topic, queue, offset, systemFlag, bornMs, earlierAttempts, body, properties, bytes);
   }
 
-  /** The same, as if it had been stored again after so many attempts. */
+  /**
+   * Returns a copy with the given number of earlier attempts.
+   */
   public StoredMessage after(int attempts) {
     return new StoredMessage(
         topic, queue, offset, systemFlag, bornMs, attempts, body, properties, bytes);
   }
 
-  /** One of its properties. */
+  /**
+   * Returns a property's value.
+   */
   public Optional<String> property(String name) {
     return Properties.find(properties, name);
   }
 
-  /** What its producer called it; if nothing, its {@link #placeId}. */
+  /**
+   * Returns the id assigned by the producer, or the {@link #placeId} if there is none.
+   */
   public String id() {
     return property(Properties.ID).orElseGet(this::placeId);
   }
 
-  /** Where it is stored, as official clients write that. */
+  /**
+   * Returns the offset id, which encodes the store host and the position as official clients do.
+   */
   String placeId() {
     HexFormat hex = HexFormat.of().withUpperCase();
     int from = bytes.arrayOffset() + storeHostAt();
@@ -135,15 +147,16 @@ public record StoredMessage(
         + hex.toHexDigits(position());
   }
 
-  /** The bits of the system flag that say how the body is packed. */
+  /**
+   * Returns the compression bits of the system flag.
+   */
   int compression() {
     return systemFlag & (COMPRESSED | COMPRESSION);
   }
 
   /**
-   * As {@link #unpack}; LZ4 and Zstandard by the official client, if the application has it.
-   *
-   * @throws IllegalStateException if it cannot be unpacked
+   * Like {@link #unpack}, but also decompresses LZ4 and Zstandard if the official client is on the class path.
+   * @throws IllegalStateException if the body cannot be decompressed
    */
   public byte[] unpackedByAnyMeans() {
     if (isOurs(systemFlag)) {
@@ -170,22 +183,30 @@ public record StoredMessage(
     return (systemFlag & COMPRESSED) == 0 || kind == 0 || kind == ZLIB;
   }
 
-  /** Its place in the broker's store. */
+  /**
+   * Returns the message's position in the broker's store.
+   */
   public long position() {
     return bytes.getLong(POSITION_AT);
   }
 
-  /** When the broker stored it. */
+  /**
+   * Returns the time at which the broker stored the message.
+   */
   public long storeMs() {
     return bytes.getLong(storeHostAt() - Long.BYTES);
   }
 
-  /** Where it was sent from. */
+  /**
+   * Returns the producer's address.
+   */
   public InetSocketAddress bornHost() {
     return host(BORN_HOST_AT, systemFlag & BORN_HOST_V6);
   }
 
-  /** The broker's address. */
+  /**
+   * Returns the broker's address.
+   */
   public InetSocketAddress storeHost() {
     return host(storeHostAt(), systemFlag & STORE_HOST_V6);
   }
@@ -211,9 +232,8 @@ public record StoredMessage(
   }
 
   /**
-   * A body as its sender had it. Official producers compress from 4 KiB on.
-   *
-   * @throws IllegalStateException if it cannot be unpacked
+   * Returns a copy of the body, decompressed if necessary. Official producers compress bodies of 4 KiB or more.
+   * @throws IllegalStateException if the body cannot be decompressed
    */
   public static byte[] unpack(ByteBuffer body, int systemFlag) {
     int from = body.arrayOffset() + body.position();
@@ -229,7 +249,7 @@ public record StoredMessage(
         new InflaterInputStream(new ByteArrayInputStream(body.array(), from, body.remaining()))) {
       byte[] unpacked = in.readNBytes(MOST_UNPACKED_BYTES);
       if (in.read() >= 0) {
-        throw new IllegalStateException("the body has more than 64 MiB when it is unpacked");
+        throw new IllegalStateException("the body has more than 64 MiB when it is decompressed");
       }
       return unpacked;
     } catch (IOException e) {

@@ -40,16 +40,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encryption as a process sets it up for the official client, by system properties such as {@code
- * tls.enable} (source: {@code TlsSystemConfig} and {@code TlsHelper} of Apache RocketMQ 5.x). The
- * libraries that applications set up in this way read the same. As there, host names are not
- * compared.
+ * Reads the process-wide TLS configuration of the official client, which consists of system properties such as {@code tls.enable} (source: {@code TlsSystemConfig} and {@code TlsHelper} of Apache RocketMQ 5.x). Used by the libraries that applications configure in the same way. As in the official client, host names are not verified.
  */
 public final class SystemTls {
 
   private static final Logger log = LoggerFactory.getLogger(SystemTls.class);
 
-  /** Reads the properties once into fields, which programs also write. */
+  /**
+   * This class copies the system properties once into static fields, which applications may also set.
+   */
   private static final String OFFICIAL = "org.apache.rocketmq.remoting.netty.TlsSystemConfig";
 
   private static final Pattern KEY =
@@ -102,29 +101,39 @@ public final class SystemTls {
 
   private SystemTls() {}
 
-  /** Whether all connections of the process are to be encrypted. */
+  /**
+   * Whether all connections of the process must use TLS.
+   */
   public static boolean isEnabled() {
     return Setting.ENABLED.isOn();
   }
 
-  /** From now on the process trusts the certificates in this PEM file, and no others. */
+  /**
+   * Makes the process trust only the certificates in this PEM file.
+   */
   public static void trustOnly(Path file) {
     Setting.TRUSTED.set(file.toString());
     Setting.CHECKS.set(true);
     Setting.TEST_MODE.set(false);
   }
 
-  /** True if the process has a file of trusted certificates, and heeds it. */
+  /**
+   * Whether a file of trusted certificates is configured and in effect.
+   */
   public static boolean hasTruststore() {
     return !trustsEverybody() && !Setting.TRUSTED.text().isBlank();
   }
 
-  /** True if no certificate is refused, which is so unless the process says otherwise. */
+  /**
+   * Whether every certificate is accepted, which is the default.
+   */
   public static boolean trustsEverybody() {
     return Setting.TEST_MODE.isOn() || !Setting.CHECKS.isOn();
   }
 
-  /** Who judges certificates; without a file it is the JDK. */
+  /**
+   * Returns a trust manager for the configured file, or for the JDK's default trust store if there is no file.
+   */
   public static X509TrustManager trust() throws IOException, GeneralSecurityException {
     KeyStore trusted = null;
     if (hasTruststore()) {
@@ -140,12 +149,11 @@ public final class SystemTls {
         .filter(X509TrustManager.class::isInstance)
         .map(X509TrustManager.class::cast)
         .findFirst()
-        .orElseThrow(() -> new GeneralSecurityException("this JDK knows no certificates"));
+        .orElseThrow(() -> new GeneralSecurityException("this JDK has no X.509 trust manager"));
   }
 
   /**
-   * For connections.
-   *
+   * Creates the TLS context for connections.
    * @throws IllegalStateException if a file cannot be read
    */
   public static SSLContext context() {
@@ -195,7 +203,8 @@ public final class SystemTls {
   private static PKCS8EncodedKeySpec decrypted(byte[] bytes)
       throws IOException, GeneralSecurityException {
     EncryptedPrivateKeyInfo key = new EncryptedPrivateKeyInfo(bytes);
-    // Older JDKs name only the family; its parameters then print as the member's name.
+    // Older JDKs return only "PBES2"; the string form of the parameters is then the full algorithm
+    // name.
     String name =
         key.getAlgName().equals("PBES2") ? key.getAlgParameters().toString() : key.getAlgName();
     Cipher cipher = Cipher.getInstance(name);
@@ -226,7 +235,9 @@ public final class SystemTls {
     return store;
   }
 
-  /** Judges a server's certificate without its connection, and so without its host's name. */
+  /**
+   * Validates a server's certificate without the connection, and therefore without verifying the host name.
+   */
   private static final class AnyName extends X509ExtendedTrustManager {
     private final @Nullable X509TrustManager judge;
 
@@ -257,7 +268,7 @@ public final class SystemTls {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String kind)
         throws CertificateException {
-      throw new CertificateException("a client has no clients");
+      throw new CertificateException("this trust manager does not verify client certificates");
     }
 
     @Override

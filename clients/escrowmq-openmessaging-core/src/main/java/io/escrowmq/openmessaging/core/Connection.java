@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
-/** Requests to the servers of an access point, through the light client. Thread-safe. */
+/**
+ * Sends requests to the servers of an access point through the light client. Thread-safe.
+ */
 public final class Connection implements AutoCloseable {
 
   private static final int CREATE_GROUP = 200;
@@ -32,15 +34,16 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * Connects.
-   *
-   * @throws DriverException if no server answers in time, or it does not know the user
+   * Connects to the servers.
+   * @throws DriverException if no server responds in time, or the server rejects the credentials
    */
   public static Connection open(DriverSettings settings, Signer signer) {
     return open(settings, signer, DriverSettings.COMMON_ID);
   }
 
-  /** The same for a producer with this id. */
+  /**
+   * Connects to the servers as a producer of the given group.
+   */
   static Connection open(DriverSettings settings, Signer signer, String producerGroup) {
     String what = "the client did not start";
     EscrowClient client =
@@ -56,10 +59,10 @@ public final class Connection implements AutoCloseable {
             });
     Connection connection = new Connection(client, settings);
     try {
-      // Any topic does: what counts is that there is an answer.
+      // Any topic will do: the lookup only checks that a server responds.
       connection.brokers(Codes.TEMPLATE_TOPIC);
-      // The client's threads do not keep a program alive, and one that only answers checks has
-      // none.
+      // The client's threads are daemons. This thread keeps the JVM alive for a program that only
+      // answers check-backs.
       Thread alive = new Thread(connection.closed::acquireUninterruptibly, "openmessaging-running");
       alive.setDaemon(false);
       alive.start();
@@ -70,7 +73,9 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /** For listeners. */
+  /**
+   * Returns the underlying client, on which listeners are started.
+   */
   public EscrowClient client() {
     return client;
   }
@@ -80,9 +85,8 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * The partitions of a topic, in the order of their numbers.
-   *
-   * @throws DriverException if there is no such topic, or no answer
+   * Returns the partitions of a topic, ordered by number.
+   * @throws DriverException if the topic does not exist, or no server responds
    */
   public List<QueueName> partitions(String topic) {
     List<QueueName> all = Faults.translated(noRoute(topic), () -> wire.readQueues(topic));
@@ -93,9 +97,8 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * The names of the brokers that have a topic; none if there is no such topic.
-   *
-   * @throws DriverException if there is no answer
+   * Returns the names of the brokers that host a topic, or an empty list if the topic does not exist.
+   * @throws DriverException if no server responds
    */
   public List<String> brokers(String topic) {
     return Faults.translated(noRoute(topic), () -> wire.brokers(topic));
@@ -105,25 +108,28 @@ public final class Connection implements AutoCloseable {
     return "no route to the queue " + topic + " from " + settings.servers();
   }
 
-  /** {@code host:port} of a broker that a route has named. */
+  /**
+   * Returns the {@code host:port} of a broker known from a topic route.
+   */
   public String address(String broker) {
     return wire.address(broker).toString();
   }
 
-  /** Milliseconds for one request. */
+  /**
+   * Returns the request timeout in milliseconds.
+   */
   public int timeoutMs() {
     return settings.timeoutMs();
   }
 
   /**
-   * Makes a consumer's id known to the brokers of a topic that create none by themselves. A topic
-   * without a place is subscribed to all the same: it may come later.
+   * Creates the consumer group on each broker of the topic that does not create groups automatically. A topic without a route is not an error, because the topic may be created later.
    */
   public void introduce(String topic, String group) {
     for (String broker : brokers(topic)) {
       Request known = new Request(GROUP_SETTINGS).with("group", group);
       if (await(
-                  "the consumer id " + group + " is not known",
+                  "the consumer id " + group + " could not be looked up",
                   start(broker, known, Set.of(Codes.NO_GROUP)))
               .code()
           == Codes.NO_GROUP) {
@@ -132,37 +138,41 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /** Makes a consumer's id known to a broker. */
+  /**
+   * Creates a consumer group on a broker.
+   */
   void createGroup(String broker, String group) {
     call(
-        "the consumer id " + group + " is new, and was not accepted",
+        "the consumer id " + group + " does not exist and could not be created",
         broker,
         new Request(CREATE_GROUP).withBody("{\"groupName\":" + Json.quote(group) + "}"));
   }
 
   /**
-   * Asks a broker, and waits until that has succeeded.
-   *
-   * @param what was not done, if it fails: "the queue was not created"
+   * Sends a request to a broker and waits for a successful response.
+   * @param what the start of the error message on failure, such as "the queue was not created"
    */
   public Frame call(String what, String broker, Request request) {
     return await(what, start(broker, request, Set.of()));
   }
 
-  /** The same with any name server; that it has no such value is no failure. */
+  /**
+   * Sends a request to any name server and waits for the response. A "not found" response is not a failure.
+   */
   public Frame callNameServer(String what, Request request) {
     return Faults.translated(what, () -> wire.askNameServer(request, "asking"));
   }
 
-  /** Waits for what ends by itself. */
+  /**
+   * Waits for a request, which has its own timeout, and translates a failure.
+   */
   <T> T await(String what, CompletableFuture<T> request) {
     return Faults.translated(what, () -> Wire.await(request));
   }
 
   /**
-   * Sends one request. What is attached to its answer must not block.
-   *
-   * @param others codes that are no failure either
+   * Sends one request without waiting. Callbacks on the returned future must not block.
+   * @param others response codes, besides success, that are not failures
    */
   CompletableFuture<Frame> start(String broker, Request request, Set<Integer> others) {
     return wire.ask(broker, request, "the request", others);

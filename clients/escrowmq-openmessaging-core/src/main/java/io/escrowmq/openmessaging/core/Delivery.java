@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A message that this consumer has for a time, and that no other one of its id gets meanwhile.
- * Thread-safe.
+ * A message leased to this consumer. No other consumer of the group receives the message until the lease expires. Thread-safe.
  */
 public final class Delivery {
 
@@ -34,36 +33,40 @@ public final class Delivery {
     this.message = message;
   }
 
-  /** The message. */
+  /**
+   * Returns the message.
+   */
   public Fetched message() {
     return message;
   }
 
-  /** Whether it was acknowledged, or given back. */
+  /**
+   * Whether the message was acknowledged or returned for redelivery.
+   */
   public boolean isSettled() {
     return settled;
   }
 
   /**
-   * Tells the server that the message is done. Repeating it is harmless.
-   *
-   * @throws DriverException if the time was over, and the message is delivered again
+   * Acknowledges the message. Idempotent.
+   * @throws DriverException if the lease has expired, in which case the message is redelivered
    */
   public void acknowledge() {
     acknowledge(List.of(this));
   }
 
   /**
-   * Tells the server that messages are done, all at once, and then waits for its answers.
-   *
-   * @throws DriverException for the first one whose time was over, and which is delivered again
+   * Sends the acknowledgements of all messages, then waits for the responses.
+   * @throws DriverException for the first message whose lease has expired and which is therefore redelivered
    */
   public static void acknowledge(List<Delivery> deliveries) {
     List<Runnable> answers = deliveries.stream().map(Delivery::startToAcknowledge).toList();
     DriverException.forEach(answers, Runnable::run);
   }
 
-  /** Sends the request; what this returns waits for the answer. */
+  /**
+   * Sends the acknowledgement and returns a task that waits for the response.
+   */
   private Runnable startToAcknowledge() {
     CompletableFuture<Frame> request =
         connection.start(
@@ -78,23 +81,22 @@ public final class Delivery {
 
   private void giveBack(long delayMs) {
     connection.call(
-        what("given back"),
+        what("returned for redelivery"),
         message.broker(),
         receipt.change(group, message.topic(), message.broker(), delayMs));
     settled = true;
   }
 
   /**
-   * Gives the message back to be tried again. If that fails, it comes again when its time is over.
-   *
-   * @param firstDelayMs for the first time; each further time takes twice as long, up to two hours
+   * Returns the message to the server for a retry. If that request fails, the message is redelivered when its lease expires.
+   * @param firstDelayMs the delay before the first retry; it doubles with each further retry, up to two hours
    */
   public void retryLater(int firstDelayMs) {
     int times = Math.min(MOST_DOUBLINGS, message.earlierAttempts());
     try {
       giveBack(Math.min(LONGEST_DELAY_MS, (long) firstDelayMs << times));
     } catch (DriverException e) {
-      log.debug("A message that should be tried again comes when its time is over", e);
+      log.debug("Could not schedule a retry; the message is redelivered when its lease expires", e);
     }
   }
 

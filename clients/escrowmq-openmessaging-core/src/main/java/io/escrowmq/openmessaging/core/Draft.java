@@ -10,10 +10,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A message as the server is to get it. Not thread-safe. */
+/**
+ * A message to be sent, in the server's model of topic, body and properties. Not thread-safe.
+ */
 public final class Draft {
 
-  /** Milliseconds from its storing until it is delivered. */
+  /**
+   * The property with the delay between storing and delivering a message, in milliseconds.
+   */
   public static final String DELAY = "TIMER_DELAY_MS";
 
   private final String topic;
@@ -21,34 +25,34 @@ public final class Draft {
   private final Map<String, String> properties = new LinkedHashMap<>();
 
   /**
-   * One without properties.
-   *
-   * @throws DriverException if no server takes such a body
+   * Creates a message without properties.
+   * @throws DriverException if the body is empty or too large
    */
   public Draft(String topic, byte @Nullable [] body) {
     if (body == null || body.length == 0) {
       throw new DriverException(
-          Problem.NO_BODY, "the message to " + topic + " has no body: give it at least one byte");
+          Problem.NO_BODY, "the message to " + topic + " has no body: the body must have at least one byte");
     }
     if (body.length > Sender.LONGEST_BODY) {
       throw new DriverException(
           Problem.BODY_TOO_LARGE,
-          "the message to %s has %s bytes, and at most %s are possible: send several, or the place where the data is"
+          ("the message to %s has %s bytes, but the maximum is %s: split it, or send a" + " reference to the data")
               .formatted(topic, body.length, Sender.LONGEST_BODY));
     }
     this.topic = topic;
     this.body = body;
   }
 
-  /** Where it goes. */
+  /**
+   * Returns the destination topic.
+   */
   public String topic() {
     return topic;
   }
 
   /**
-   * Sets a property of any name; nothing and an empty text set none.
-   *
-   * @throws DriverException if the protocol cannot carry it
+   * Sets a property, which may have a reserved name. A null or empty value sets nothing.
+   * @throws DriverException if the name or value contains a separator character of the protocol
    */
   public void put(String name, @Nullable String value) {
     if (Properties.hasSeparator(name + value)) {
@@ -56,19 +60,23 @@ public final class Draft {
           Problem.BAD_MESSAGE,
           "the property \""
               + name
-              + "\" has a character U+0001 or U+0002, which end properties: encode it");
+              + "\" contains U+0001 or U+0002, which the protocol uses as separators: encode" + " the text");
     }
     if (value != null && !value.isEmpty()) {
       properties.put(name, value);
     }
   }
 
-  /** Null if there is none. */
+  /**
+   * Returns the value of a property, or null if it is not set.
+   */
   public @Nullable String property(String name) {
     return properties.get(name);
   }
 
-  /** Its id, which is a new one unless it has one. */
+  /**
+   * Returns the message id, generating one if it is not set.
+   */
   String id(Wire wire) {
     return properties.computeIfAbsent(Properties.ID, name -> wire.newId());
   }
@@ -81,7 +89,9 @@ public final class Draft {
     return placement.isFree() ? message : Wire.in(message, placement::among);
   }
 
-  /** As the protocol writes them. */
+  /**
+   * Returns the properties in the wire format.
+   */
   String propertiesText() {
     return Properties.text(properties);
   }
@@ -90,13 +100,15 @@ public final class Draft {
     return body;
   }
 
-  /** As one message of a batch, see {@code docs/formats/remoting.md}; without flag and checksum. */
+  /**
+   * Encodes the message as an entry of a batch, without flag and checksum; see {@code docs/formats/remoting.md}.
+   */
   byte[] inBatch() {
     byte[] text = propertiesText().getBytes(UTF_8);
     if (text.length > Short.MAX_VALUE) {
       throw new DriverException(
           Problem.BAD_MESSAGE,
-          "the properties of a message have more than " + Short.MAX_VALUE + " bytes");
+          "the properties of a message exceed " + Short.MAX_VALUE + " bytes");
     }
     int size = 5 * Integer.BYTES + body.length + Short.BYTES + text.length;
     ByteBuffer out = ByteBuffer.allocate(size).putInt(size).position(4 * Integer.BYTES);

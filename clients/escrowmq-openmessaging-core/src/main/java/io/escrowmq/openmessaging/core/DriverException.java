@@ -4,8 +4,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request failed; the text names the cause and what to do. Each driver turns it into the
- * exception that its line of the API has for the problem.
+ * A driver operation failed. The message gives the cause and the remedy. Each driver converts this exception to the matching exception of its API version.
  */
 public final class DriverException extends RuntimeException {
 
@@ -13,19 +12,25 @@ public final class DriverException extends RuntimeException {
 
   private final Problem problem;
 
-  /** A problem that the driver found itself. */
+  /**
+   * Creates an exception for an error that the driver detected.
+   */
   public DriverException(Problem problem, String message) {
     super(message);
     this.problem = problem;
   }
 
-  /** A problem that the client reported. */
+  /**
+   * Creates an exception for an error that the client reported.
+   */
   public DriverException(Problem problem, String message, Throwable cause) {
     super(message, cause);
     this.problem = problem;
   }
 
-  /** Goes on after a failure, and in the end throws the first one with the others in it. */
+  /**
+   * Applies the action to every element, even after a failure, then throws the first failure with the others suppressed.
+   */
   public static <T> void forEach(Iterable<T> all, Consumer<T> action) {
     @Nullable DriverException first = null;
     for (T each : all) {
@@ -44,7 +49,9 @@ public final class DriverException extends RuntimeException {
     }
   }
 
-  /** What went wrong, for programs. */
+  /**
+   * Returns the error code.
+   */
   public Problem problem() {
     return problem;
   }

@@ -7,19 +7,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of an access point, read and checked.
- *
- * @param servers {@code host:port} of name servers, several separated by semicolons
- * @param user empty if the servers ask nobody who they are
- * @param secret the user's
- * @param namespace which queues are meant by names without one; empty for those outside of any
- * @param producerId producers of one id answer for each other's transactions; empty for a default
- * @param consumerId consumers of one id share the messages of a queue; empty for a default
- * @param timeoutMs for one request
- * @param ackTimeoutMs a message that is not acknowledged by then is delivered again
- * @param retryDelayMs a message whose listener failed is delivered again after this time, and later
- *     each further time
- * @param concurrency listener calls at a time
+ * The parsed and validated attributes of an access point.
+ * @param servers the {@code host:port} of each name server, separated by semicolons
+ * @param user empty if the servers do not require authentication
+ * @param secret the user's secret
+ * @param namespace the namespace of unqualified queue names; empty for no namespace
+ * @param producerId the producer group, whose members answer each other's check-backs; empty for a default
+ * @param consumerId the consumer group, whose members share the messages of a queue; empty for a default
+ * @param timeoutMs the request timeout
+ * @param ackTimeoutMs a message that is not acknowledged within this time is redelivered
+ * @param retryDelayMs the delay before the first retry of a message whose listener failed; later retries wait longer
+ * @param concurrency the maximum number of concurrent listener calls
  */
 public record DriverSettings(
     String servers,
@@ -33,7 +31,9 @@ public record DriverSettings(
     int retryDelayMs,
     int concurrency) {
 
-  /** Of producers and consumers that have no id of their own. */
+  /**
+   * The group of producers and consumers that have no configured id.
+   */
   public static final String COMMON_ID = "openmessaging";
 
   private static final Pattern SERVER = Pattern.compile("[^\\s:/@]+:[0-9]{1,5}");
@@ -42,15 +42,13 @@ public record DriverSettings(
   private static final int DAY_MS = 86_400_000;
 
   /**
-   * Reads attributes. Case and underscores in their names do not matter, so that each line of the
-   * API keeps its own way of writing them.
-   *
-   * @throws DriverException if one has a wrong value; it names the attribute
+   * Parses attributes. Case and underscores in names are ignored, so that the spelling of either API version works.
+   * @throws DriverException if a value is invalid; the message names the attribute
    */
   public static DriverSettings of(Map<String, String> attributes) {
     Attributes known = Attributes.of(attributes);
     if (!known.text("securitytoken").isEmpty()) {
-      throw wrong("a security token is set, and these servers know users with secrets only");
+      throw wrong("a security token is set, but EscrowMQ only authenticates with a user and a secret");
     }
     String region = known.text("region");
     return new DriverSettings(
@@ -67,9 +65,7 @@ public record DriverSettings(
   }
 
   /**
-   * Id of a producer. Without one in the attributes, producers that answer the server's questions
-   * take the class in which their listener is written: the same after a restart, and another one in
-   * each application.
+   * Returns the producer group. If no id is configured, a producer that answers check-backs uses the name of the top-level class that contains its listener. That name is stable across restarts and differs between applications.
    */
   public String producerGroup(@Nullable Object checkListener) {
     if (!producerId.isEmpty()) {
@@ -83,7 +79,9 @@ public record DriverSettings(
     return id.substring(Math.max(0, id.length() - LONGEST_ID));
   }
 
-  /** Without the secret. */
+  /**
+   * Omits the secret.
+   */
   @Override
   public String toString() {
     return servers + (user.isEmpty() ? "" : " as " + user);
@@ -94,7 +92,7 @@ public record DriverSettings(
     for (String each : all) {
       if (!SERVER.matcher(each).matches()) {
         throw wrong(
-            "\"%s\" is not the address of a server: write host:port, with the port".formatted(each)
+            "\"%s\" is not a server address: write host:port, with the port".formatted(each)
                 + " of its name server, for example localhost:9876");
       }
     }
@@ -105,7 +103,9 @@ public record DriverSettings(
     return new DriverException(Problem.BAD_SETTING, text);
   }
 
-  /** Attributes by their names in lower case and without underscores. */
+  /**
+   * Attributes, keyed by their names in lower case and without underscores.
+   */
   private record Attributes(Map<String, String> values) {
 
     static Attributes of(Map<String, String> attributes) {
@@ -139,7 +139,7 @@ public record DriverSettings(
           return number;
         }
       }
-      throw wrong(name + " is \"" + value + "\", and has to be a number from 1 to " + most);
+      throw wrong(name + " is \"" + value + "\", but must be a number from 1 to " + most);
     }
   }
 }

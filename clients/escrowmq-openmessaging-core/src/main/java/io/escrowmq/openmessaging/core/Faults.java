@@ -7,15 +7,16 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.function.Supplier;
 
-/** Turns what the client throws, and what servers answer, into cause and remedy. */
+/**
+ * Converts client exceptions and error responses into driver exceptions that give the cause and the remedy.
+ */
 final class Faults {
 
   private Faults() {}
 
   /**
-   * Does something with the client.
-   *
-   * @param what was not done, if it fails, as the beginning of a sentence
+   * Runs an action on the client and translates its exceptions.
+   * @param what the start of the error message on failure
    */
   static <T> T translated(String what, Supplier<T> action) {
     try {
@@ -26,9 +27,8 @@ final class Faults {
   }
 
   /**
-   * The exception for a failure.
-   *
-   * @param what was tried, as the beginning of a sentence: "the message to orders was not sent"
+   * Returns the driver exception for a failure.
+   * @param what the start of the error message, such as "the message to orders was not sent"
    */
   static DriverException of(String what, Throwable failure) {
     ClientException reported = null;
@@ -38,7 +38,7 @@ final class Faults {
       }
       reported = reported == null && each instanceof ClientException first ? first : reported;
     }
-    if (reported == null) { // the client refused by itself
+    if (reported == null) { // rejected locally by the client
       return new DriverException(Problem.BAD_REQUEST, what + ": " + failure.getMessage(), failure);
     }
     int code = Wire.code(reported);
@@ -47,7 +47,9 @@ final class Faults {
         problem, what + ": " + reported.getMessage() + remedy(problem, code), reported);
   }
 
-  /** The exception for an answer that refuses. */
+  /**
+   * Returns the driver exception for an error response.
+   */
   static DriverException of(String what, int code, String why) {
     return new DriverException(problem(code), what + ": " + why + remedy(problem(code), code));
   }
@@ -71,7 +73,7 @@ final class Faults {
       case Codes.NO_TOPIC -> Problem.NO_QUEUE;
       case Codes.WRONG_SELECTION -> Problem.BAD_SETTING;
       case Codes.NO_GROUP -> Problem.NO_GROUP;
-      // A delivery that is no longer the newest one of its message.
+      // The receipt is stale: it does not belong to the message's latest delivery.
       case Codes.NO_MESSAGE -> Problem.TIMED_OUT;
       default -> Problem.SERVER_FAILED;
     };
@@ -79,20 +81,17 @@ final class Faults {
 
   private static String remedy(Problem problem, int code) {
     if (code == Codes.NO_MESSAGE) {
-      return ". The message is delivered again: acknowledge within ACK_TIMEOUT, or set a longer one";
+      return ". The message is delivered again: acknowledge within ACK_TIMEOUT, or increase that" + " timeout";
     }
     return switch (problem) {
       case UNAVAILABLE ->
-          ". Check that the server runs, and that the address is the one of its name server port"
-              + " (9876 unless it is set otherwise)";
+          ". Check that the server is running, and that the address has its name server" + " port (default: 9876)";
       case TIMED_OUT ->
-          ". Check that the address is the one of the server's name server port, or set a longer"
-              + " OPERATION_TIMEOUT";
+          ". Check that the address has the server's name server port, or increase" + " OPERATION_TIMEOUT";
       case NO_QUEUE ->
-          ". Create it first, or let the server create what is sent to"
-              + " (escrowmq.topics.auto-create)";
-      case NOT_ALLOWED -> ". Check user and secret, and the user's rights";
-      case BUSY -> ". Try again a little later";
+          ". Create it first, or let the server create topics on first send" + " (escrowmq.topics.auto-create)";
+      case NOT_ALLOWED -> ". Check user and secret, and the user's permissions";
+      case BUSY -> ". Retry later";
       default -> "";
     };
   }

@@ -7,9 +7,8 @@ import io.escrowmq.light.internal.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as the server gave it.
- *
- * @param broker its name; empty if the server only asks about the message
+ * A message received from the server.
+ * @param broker the broker's name; empty for the message of a check-back
  */
 public record Fetched(StoredMessage stored, String topic, String broker, int earlierAttempts) {
 
@@ -17,7 +16,9 @@ public record Fetched(StoredMessage stored, String topic, String broker, int ear
     this(stored, stored.topic(), broker, stored.earlierAttempts());
   }
 
-  /** What a listener of the light client got. */
+  /**
+   * Converts a message that a listener of the light client received.
+   */
   public static Fetched of(Received message) {
     return new Fetched(
         Wire.stored(message),
@@ -26,31 +27,38 @@ public record Fetched(StoredMessage stored, String topic, String broker, int ear
         message.attempt() - 1);
   }
 
-  /** The producer's id of it; the server's if the producer gave none. */
+  /**
+   * Returns the id that the producer assigned, or the server's id if the producer assigned none.
+   */
   public String id() {
     return stored.id();
   }
 
   /**
-   * A copy of its body.
-   *
-   * @throws DriverException if it cannot be unpacked
+   * Returns a copy of the body.
+   * @throws DriverException if the body cannot be decompressed
    */
   public byte[] body() {
     return Faults.translated("message " + id() + " cannot be read", stored::unpackedByAnyMeans);
   }
 
-  /** Null if there is none. */
+  /**
+   * Returns the value of a property, or null if it is not set.
+   */
   public @Nullable String property(String name) {
     return stored.property(name).orElse(null);
   }
 
-  /** Where it is. */
+  /**
+   * Returns the partition that stores the message.
+   */
   public QueueName partition() {
     return new QueueName(topic, broker, stored.queue());
   }
 
-  /** The address that it was sent from. */
+  /**
+   * Returns the address of the host that sent the message.
+   */
   public String bornHost() {
     return stored.bornHost().getHostString();
   }

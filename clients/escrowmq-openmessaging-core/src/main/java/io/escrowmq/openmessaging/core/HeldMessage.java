@@ -7,8 +7,7 @@ import io.escrowmq.light.internal.Request;
 import java.util.HexFormat;
 
 /**
- * A message that the server keeps until its transaction is decided. There is one decision: saying
- * it again is harmless, and another one is refused. Thread-safe.
+ * A half message, which the server holds until its transaction is decided. The decision is final: repeating it has no effect, and the opposite decision is rejected. Thread-safe.
  */
 public final class HeldMessage {
 
@@ -26,24 +25,24 @@ public final class HeldMessage {
     this.stored = stored;
   }
 
-  /** The message's id. */
+  /**
+   * Returns the message id.
+   */
   public String id() {
     return id;
   }
 
   /**
    * Makes the message visible.
-   *
-   * @throws DriverException if the transaction was rolled back before, or nobody knows
+   * @throws DriverException if the transaction was already rolled back, or the outcome of the request is unknown
    */
   public void commit() {
     decide(Codes.COMMIT, "committed");
   }
 
   /**
-   * Drops the message.
-   *
-   * @throws DriverException if the transaction was committed before, or nobody knows
+   * Discards the message.
+   * @throws DriverException if the transaction was already committed, or the outcome of the request is unknown
    */
   public void rollback() {
     decide(Codes.ROLLBACK, "rolled back");
@@ -59,15 +58,14 @@ public final class HeldMessage {
           Problem.TRANSACTION,
           unknown
               ? e.getMessage()
-                  + ". Decide again, which is harmless, or leave it: the server asks the check"
-                  + " listener"
+                  + ". Repeat the decision, which is safe, or leave it: the server asks the" + " check listener"
               : String.valueOf(e.getMessage()),
           e);
     }
   }
 
   private Request request(int decision) {
-    // Where the server put the message is the end of the id that it gave.
+    // The offset id that the server assigned ends with the message's position in the store.
     String place = stored.field("msgId");
     return new Request(Codes.END_TRANSACTION)
         .with("topic", queue.topic())

@@ -10,8 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls a listener for messages as they come. One thread asks for as many as there are listener
- * calls to spare, so that no message waits in here while its time runs. Thread-safe.
+ * Polls messages and dispatches them to a listener. One thread polls only as many messages as the free listener calls can take, so that no message waits in a buffer while its lease runs. Thread-safe.
  */
 public final class Listening implements AutoCloseable {
 
@@ -35,13 +34,11 @@ public final class Listening implements AutoCloseable {
   private boolean failing;
 
   /**
-   * How to call.
-   *
-   * @param name of the queue, for threads and the log
-   * @param concurrency calls at a time
-   * @param batch most messages of a call
-   * @param retryDelayMs for messages whose listener threw an exception, see {@link
-   *     Delivery#retryLater}
+   * The options for calling a listener.
+   * @param name the queue's name, for thread names and logs
+   * @param concurrency the maximum number of concurrent calls
+   * @param batch the maximum number of messages per call
+   * @param retryDelayMs the first retry delay after the listener throws; see {@link Delivery#retryLater}
    */
   public record Manner(String name, int concurrency, int batch, int retryDelayMs) {}
 
@@ -55,9 +52,8 @@ public final class Listening implements AutoCloseable {
   }
 
   /**
-   * Begins.
-   *
-   * @param listener settles the deliveries; what it leaves comes again when its time is over
+   * Starts polling.
+   * @param listener settles the deliveries; an unsettled message is redelivered when its lease expires
    */
   public static Listening start(
       Receiver receiver, Manner manner, Consumer<List<Delivery>> listener) {
@@ -67,9 +63,8 @@ public final class Listening implements AutoCloseable {
   }
 
   /**
-   * No listener is called for further messages.
-   *
-   * @param timeoutMs until it goes on by itself; 0 for never
+   * Stops dispatching further messages to the listener.
+   * @param timeoutMs the time after which dispatching resumes automatically; 0 for never
    */
   public synchronized void suspend(long timeoutMs) {
     suspended = true;
@@ -77,13 +72,17 @@ public final class Listening implements AutoCloseable {
     resumeAtNanos = timeoutMs == 0 ? 0 : System.nanoTime() + leftNanos;
   }
 
-  /** Goes on. */
+  /**
+   * Resumes dispatching.
+   */
   public synchronized void resume() {
     suspended = false;
     notifyAll();
   }
 
-  /** Whether {@link #suspend} counts at the moment. */
+  /**
+   * Whether a {@link #suspend} is in effect.
+   */
   public synchronized boolean isSuspended() {
     if (suspended && resumeAtNanos != 0 && System.nanoTime() - resumeAtNanos >= 0) {
       suspended = false;
@@ -91,7 +90,9 @@ public final class Listening implements AutoCloseable {
     return suspended;
   }
 
-  /** Takes no further messages, and waits up to 20 s for listeners that are at work. */
+  /**
+   * Stops polling, and waits up to 20 s for running listener calls.
+   */
   @Override
   public void close() {
     synchronized (this) {
@@ -99,7 +100,7 @@ public final class Listening implements AutoCloseable {
       notifyAll();
     }
     receiver.close();
-    // The asking thread may wait for a listener, and that listener may be the one that closes this.
+    // The polling thread may be waiting for a permit held by the listener that calls this method.
     free.release();
     boolean fromListener = Thread.currentThread() instanceof Worker worker && worker.isOf(this);
     try {
@@ -107,8 +108,7 @@ public final class Listening implements AutoCloseable {
       workers.shutdown();
       if (!fromListener && !workers.awaitTermination(DRAIN_SECONDS, TimeUnit.SECONDS)) {
         log.warn(
-            "A listener of {} works for more than {} s after its consumer was closed; its messages"
-                + " are delivered again",
+            "A listener of {} is still running {} s after its consumer was closed; its" + " messages are delivered again",
             manner.name(),
             DRAIN_SECONDS);
       }
@@ -127,11 +127,13 @@ public final class Listening implements AutoCloseable {
         }
       }
     } catch (InterruptedException e) {
-      log.debug("The thread that asks for messages of {} was interrupted", manner.name(), e);
+      log.debug("The polling thread of {} was interrupted", manner.name(), e);
     }
   }
 
-  /** Waits while this is suspended. False if it was closed. */
+  /**
+   * Waits while dispatching is suspended. Returns false if the dispatcher was closed.
+   */
   private synchronized boolean awaitOpen() throws InterruptedException {
     while (!closing && isSuspended()) {
       long leftNanos = resumeAtNanos == 0 ? Long.MAX_VALUE : resumeAtNanos - System.nanoTime();
@@ -141,11 +143,9 @@ public final class Listening implements AutoCloseable {
   }
 
   /**
-   * Takes messages and has them worked on, unless this was suspended meanwhile: whoever suspends
-   * waits for this.
-   *
-   * @param calls to spare
-   * @return false if there were none
+   * Polls messages and hands them to listener threads, unless dispatching was suspended in the meantime. Synchronized, so that {@link #suspend} waits for a poll in progress.
+   * @param calls the number of free listener calls
+   * @return false if the poll failed or returned no messages
    */
   private synchronized boolean round(int calls) {
     int used = 0;
@@ -162,7 +162,7 @@ public final class Listening implements AutoCloseable {
         used++;
       }
       return used > 0;
-    } catch (RuntimeException e) { // nothing may end this thread but closing
+    } catch (RuntimeException e) { // only close() may end this thread
       failed(e);
       return false;
     } finally {
@@ -188,10 +188,12 @@ public final class Listening implements AutoCloseable {
     }
   }
 
-  /** One line when it begins to fail, and one when it works again. */
+  /**
+   * Logs only the first of consecutive failures. The recovery is logged once too.
+   */
   private synchronized void failed(RuntimeException cause) {
     if (!failing && !closing) {
-      log.warn("No messages of {} for now; it is tried again", manner.name(), cause);
+      log.warn("Cannot receive messages of {}; retrying", manner.name(), cause);
     }
     failing = true;
   }
@@ -206,7 +208,7 @@ public final class Listening implements AutoCloseable {
   private void work(List<Delivery> batch) {
     try {
       listener.accept(batch);
-    } catch (RuntimeException | Error e) { // whatever the application throws
+    } catch (RuntimeException | Error e) { // anything that the application throws
       log.warn(
           "The listener of {} failed; its messages are delivered again, beginning with {}",
           manner.name(),
@@ -220,7 +222,9 @@ public final class Listening implements AutoCloseable {
     }
   }
 
-  /** Calls the listener. */
+  /**
+   * A thread that calls the listener.
+   */
   private static final class Worker extends Thread {
 
     private final Listening owner;

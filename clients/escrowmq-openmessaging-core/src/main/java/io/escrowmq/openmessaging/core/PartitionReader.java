@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads partitions from offsets that the application may choose, and hands over the messages of one
- * of them at a time. A message counts as done when the application polls again. Thread-safe.
+ * Reads partitions from offsets that the application may choose. Each poll returns messages of one partition, which count as processed when the application polls again. Thread-safe.
  */
 public final class PartitionReader {
 
@@ -37,19 +36,27 @@ public final class PartitionReader {
   private final Connection connection;
   private final Object lock = new Object();
 
-  /** In the order in which they get their turns. Guarded by the lock, as is all below. */
+  /**
+   * The cursors in round-robin order. This field and all below are guarded by the lock.
+   */
   private final Map<QueueName, Cursor> cursors = new LinkedHashMap<>();
 
   private Group group;
   private long committedNanos = System.nanoTime();
   private boolean failing;
 
-  /** Where one partition is read. */
+  /**
+   * The read state of one partition.
+   */
   private static final class Cursor {
-    /** Of the next message that the application gets. */
+    /**
+     * The offset of the next message to return to the application.
+     */
     private long next;
 
-    /** The application has polled again since it got all before this. */
+    /**
+     * The offset to commit: the application has polled again since it received all earlier messages.
+     */
     private long done = Group.NO_OFFSET;
 
     private boolean paused;
@@ -61,29 +68,32 @@ public final class PartitionReader {
     }
   }
 
-  /** Reads nothing yet, over a connection that stays the caller's. */
+  /**
+   * Creates a reader without partitions. The caller still owns the connection.
+   */
   public PartitionReader(Connection connection, String consumerId) {
     this.connection = connection;
     this.group = new Group(consumerId, Group.Manner.POLL, List.of());
   }
 
   /**
-   * Joins the consumers with this id. What this returns leaves them.
-   *
-   * @param shares hears which partitions would be this consumer's; must not block
+   * Joins the consumer group, and returns a task that leaves the group.
+   * @param shares is notified of the partitions assigned to this consumer; must not block
    */
   public Runnable join(Map<String, Selection> topics, Wire.Shares shares) {
     List<io.escrowmq.light.internal.Selection> all =
         topics.entrySet().stream().map(it -> it.getValue().of(it.getKey())).toList();
     synchronized (lock) {
       group = new Group(group.name(), Group.Manner.POLL, all);
-      // What was pulled may have been chosen otherwise.
+      // Discards prefetched messages, which may have been pulled with a different filter.
       cursors.replaceAll((queue, cursor) -> moved(cursor, cursor.next));
       return connection.wire().join(group, shares);
     }
   }
 
-  /** Of the partitions that are meant, exactly these are read from now on. Does not block. */
+  /**
+   * Of the partitions that match the predicate, reads exactly the given ones. Other partitions are unaffected. Does not block.
+   */
   public void read(Predicate<QueueName> meant, Collection<QueueName> partitions) {
     synchronized (lock) {
       for (QueueName queue : List.copyOf(cursors.keySet())) {
@@ -97,11 +107,8 @@ public final class PartitionReader {
   }
 
   /**
-   * Messages of one partition; none if there are none in time, or this thread is interrupted.
-   *
-   * @param mapping for the application. If it fails, those before that message are returned; if
-   *     there are none, this fails too, and so does each poll until the partition is read from
-   *     elsewhere
+   * Returns messages of one partition, or an empty list on timeout or interrupt.
+   * @param mapping converts a message for the application. If a conversion fails, the preceding messages are returned. If there are none, this poll fails, and so does every poll of the partition until the application seeks past the message
    */
   public <T> List<T> poll(long timeoutMs, Function<Fetched, T> mapping) {
     long deadline =
@@ -209,20 +216,21 @@ public final class PartitionReader {
     }
   }
 
-  /** One line when it begins to fail. */
+  /**
+   * Logs only the first of consecutive failures.
+   */
   private void failed(QueueName queue, Throwable failure) {
     synchronized (lock) {
       if (!failing && cursors.containsKey(queue)) {
         failing = true;
-        log.warn("{}", Faults.of("No messages of " + queue + " for now", failure).getMessage());
+        log.warn("{}", Faults.of("Cannot pull messages of " + queue + " at the moment", failure).getMessage());
       }
     }
   }
 
   /**
-   * Has the next poll of a partition begin at an offset.
-   *
-   * @throws DriverException if it is not read here, or has no such offset
+   * Sets the offset at which the next poll of a partition starts.
+   * @throws DriverException if the partition is not assigned to this reader, or the offset is out of range
    */
   public void seek(QueueName queue, long offset) {
     long min = offset(Codes.MIN_OFFSET, queue);
@@ -235,13 +243,15 @@ public final class PartitionReader {
     synchronized (lock) {
       if (cursors.computeIfPresent(queue, (same, cursor) -> moved(cursor, offset)) == null) {
         throw new DriverException(
-            Problem.BAD_REQUEST, queue + " is not read by this consumer: assign it first");
+            Problem.BAD_REQUEST, queue + " is not assigned to this consumer: assign it first");
       }
       lock.notifyAll();
     }
   }
 
-  /** What is on its way goes to the former one. */
+  /**
+   * Returns a new cursor at the offset. The response to a pull in flight goes to the old cursor and is thereby dropped.
+   */
   private static Cursor moved(Cursor former, long offset) {
     Cursor cursor = new Cursor(offset);
     cursor.paused = former.paused;
@@ -249,7 +259,9 @@ public final class PartitionReader {
     return cursor;
   }
 
-  /** Polls leave these partitions out, or no longer. */
+  /**
+   * Pauses or resumes partitions. Polls skip paused partitions.
+   */
   public void pause(Collection<QueueName> partitions, boolean paused) {
     synchronized (lock) {
       partitions.stream()
@@ -260,25 +272,31 @@ public final class PartitionReader {
     }
   }
 
-  /** {@link Codes#MIN_OFFSET} or {@link Codes#MAX_OFFSET} of a partition. */
+  /**
+   * Returns the {@link Codes#MIN_OFFSET} or {@link Codes#MAX_OFFSET} of a partition.
+   */
   public long offset(int code, QueueName queue) {
     return ask(queue, group().about(code, queue));
   }
 
-  /** That of the first message which was stored at that time or later. */
+  /**
+   * Returns the offset of the first message stored at or after the given time.
+   */
   public long offsetAt(QueueName queue, long timeMs) {
     return ask(queue, group().about(Codes.OFFSET_AT_TIME, queue).with("timestamp", timeMs));
   }
 
   private long ask(QueueName queue, Request request) {
     connection.partitions(queue.topic());
-    return connection.call("no answer about " + queue, queue.broker(), request).number("offset");
+    return connection.call("cannot query the offset of " + queue, queue.broker(), request).number("offset");
   }
 
-  /** Where the consumers with this id go on, as the server has it; -1 if it has no offset. */
+  /**
+   * Returns the group's committed offset from the server, or -1 if there is none.
+   */
   public long committed(QueueName queue) {
     connection.partitions(queue.topic());
-    return connection.await("no answer about " + queue, committedOffset(queue));
+    return connection.await("cannot query the committed offset of " + queue, committedOffset(queue));
   }
 
   private CompletableFuture<Long> committedOffset(QueueName queue) {
@@ -291,7 +309,9 @@ public final class PartitionReader {
             answer -> answer.code() == Codes.SUCCESS ? answer.number("offset") : Group.NO_OFFSET);
   }
 
-  /** Tells the server that all messages which polls have returned are done, and waits. */
+  /**
+   * Commits the offsets of all messages that polls have returned, and waits for the responses.
+   */
   public void commitAll() {
     List<CompletableFuture<?>> answers = new ArrayList<>();
     synchronized (lock) {
@@ -303,7 +323,7 @@ public final class PartitionReader {
   }
 
   /**
-   * Reads nothing any more. What the last poll has returned comes again, unless it was committed.
+   * Stops reading and commits the processed offsets. The messages of the last poll are redelivered unless they were committed.
    */
   public void close() {
     List<CompletableFuture<?>> answers = new ArrayList<>();
@@ -315,7 +335,7 @@ public final class PartitionReader {
       DriverException.forEach(
           answers, answer -> connection.await("the last offsets were not committed", answer));
     } catch (DriverException e) {
-      log.warn("Messages come again: {}", e.getMessage());
+      log.warn("Messages will be redelivered: {}", e.getMessage());
     }
   }
 
@@ -325,7 +345,7 @@ public final class PartitionReader {
             .exceptionally(failure -> {
               log.warn(
                   "{}",
-                  Faults.of("Messages of " + queue + " may come again", failure).getMessage());
+                  Faults.of("Messages of " + queue + " may be redelivered", failure).getMessage());
               return null;
             });
   }

@@ -3,22 +3,27 @@ package io.escrowmq.openmessaging.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which partition of a topic a message goes to: that of a number, that of an ordering key, or any.
- *
- * @param partition -1 if it has none
- * @param orderingKey messages of one key go to one partition; null if it has none
+ * Selects the partition of a message: by number, by ordering key, or any partition.
+ * @param partition the partition number, or -1 for none
+ * @param orderingKey messages with the same key go to the same partition; null for none
  */
 public record Placement(int partition, @Nullable String orderingKey) {
 
-  /** Wherever there is room. */
+  /**
+   * Lets the client choose any partition.
+   */
   public static final Placement ANYWHERE = new Placement(-1, null);
 
-  /** The partition with this number, from 0. */
+  /**
+   * Selects the partition with this number, counted from 0.
+   */
   public static Placement at(int partition) {
     return new Placement(partition, null);
   }
 
-  /** The partition of this key. */
+  /**
+   * Selects the partition by the hash of this key.
+   */
   public static Placement by(String orderingKey) {
     return new Placement(-1, orderingKey);
   }
@@ -27,12 +32,14 @@ public record Placement(int partition, @Nullable String orderingKey) {
     return partition < 0 && orderingKey == null;
   }
 
-  /** The number of one among so many, unless {@link #isFree}. */
+  /**
+   * Returns the partition number, given the partition count. Must not be called if {@link #isFree}.
+   */
   int among(int partitions) {
     if (partition >= partitions) {
       throw new DriverException(
           Problem.BAD_MESSAGE,
-          "the message wants partition %s, and the queue has %s, counted from 0"
+          ("the message is addressed to partition %s, but the queue has only %s, numbered" + " from 0")
               .formatted(partition, partitions));
     }
     return partition >= 0

@@ -1,36 +1,60 @@
 package io.escrowmq.openmessaging.core;
 
-/** What went wrong, with the status code that both lines of the API give it. */
+/**
+ * The kinds of error, each with the status code that both API versions use for it.
+ */
 public enum Problem {
-  /** The call does not fit what the object is doing, or the server refused it. */
+  /**
+   * The call is illegal in the object's current state, or the server rejected it.
+   */
   BAD_REQUEST(1400),
-  /** The message cannot be sent as it is. */
+  /**
+   * The message is invalid.
+   */
   BAD_MESSAGE(1400),
   /** The message has no body. */
   NO_BODY(1402),
-  /** The user is unknown, or lacks a right. */
+  /**
+   * The user is unknown or lacks a permission.
+   */
   NOT_ALLOWED(1403),
   /** There is no such queue. */
   NO_QUEUE(1404),
-  /** The server does not know the consumer's id. */
+  /**
+   * The consumer group does not exist on the server.
+   */
   NO_GROUP(1400),
   /** There is no such namespace. */
   NO_NAMESPACE(1405),
-  /** There is a queue of this name. */
+  /**
+   * The queue already exists.
+   */
   QUEUE_EXISTS(1406),
-  /** There is a namespace of this name. */
+  /**
+   * The namespace already exists.
+   */
   NAMESPACE_EXISTS(1407),
-  /** No answer in time. */
+  /**
+   * The request timed out.
+   */
   TIMED_OUT(1410),
-  /** The body is longer than the server takes. */
+  /**
+   * The body exceeds the server's size limit.
+   */
   BODY_TOO_LARGE(1413),
-  /** An attribute or a parameter has a wrong value. */
+  /**
+   * An attribute or a parameter has an invalid value.
+   */
   BAD_SETTING(1418),
   /** The server failed. */
   SERVER_FAILED(1500),
-  /** A transaction is not decided as it was wanted, or nobody knows. */
+  /**
+   * A transaction was not decided as requested, or its outcome is unknown.
+   */
   TRANSACTION(1500),
-  /** The server has too much to do at the moment. */
+  /**
+   * The server is overloaded.
+   */
   BUSY(1502),
   /** No server can be reached. */
   UNAVAILABLE(1503);
@@ -41,7 +65,9 @@ public enum Problem {
     this.statusCode = statusCode;
   }
 
-  /** Number of the same meaning in {@code OMSResponseStatus}. */
+  /**
+   * Returns the matching code of {@code OMSResponseStatus}.
+   */
   public int statusCode() {
     return statusCode;
   }

@@ -21,22 +21,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes messages of one queue, each for a time in which it has to be acknowledged. Waiting takes
- * nothing: a consumer that goes away while it waits leaves no message behind. Thread-safe.
+ * Receives messages of one queue with POP. Each message is leased, and must be acknowledged before the lease expires. Waiting leases nothing, so a consumer that disconnects while waiting delays no message. Thread-safe.
  */
 public final class Receiver implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Receiver.class);
 
-  /** Most messages of one answer. */
+  /**
+   * The maximum number of messages per response.
+   */
   public static final int MOST_AT_ONCE = 32;
 
-  /** Longer waiting is cut: a year. */
+  /**
+   * The maximum wait, one year. Longer timeouts are capped.
+   */
   public static final long LONGEST_WAIT_MS = TimeUnit.DAYS.toMillis(365);
 
   private static final long ROUTE_AGE_MS = 30_000;
 
-  /** A queue that does not exist yet is looked for again after this time. */
+  /**
+   * The interval between route lookups for a queue that does not exist yet.
+   */
   private static final long MISSING_QUEUE_MS = 1_000;
 
   private final Connection connection;
@@ -47,18 +52,19 @@ public final class Receiver implements AutoCloseable {
   private volatile Brokers brokers = new Brokers(List.of(), System.nanoTime());
 
   /**
-   * What to take.
-   *
-   * @param group id of the consumer
-   * @param selection asked anew for each request
-   * @param ackTimeoutMs how long messages are for this consumer only
+   * Describes the messages to receive.
+   * @param group the consumer group
+   * @param selection the filter, evaluated for each request
+   * @param ackTimeoutMs the lease time of each message
    */
   public record Subscription(
       String group, String topic, Supplier<Selection> selection, int ackTimeoutMs) {}
 
   private record Brokers(List<String> all, long untilNanos) {}
 
-  /** Over a connection that stays the caller's. */
+  /**
+   * Creates a receiver. The caller still owns the connection.
+   */
   public Receiver(Connection connection, Subscription subscription) {
     this.connection = connection;
     this.subscription = subscription;
@@ -67,9 +73,8 @@ public final class Receiver implements AutoCloseable {
 
   /**
    * Waits for messages.
-   *
-   * @return at least one, or none if the time was over or this was closed
-   * @throws DriverException if the server refuses, or cannot be reached
+   * @return at least one message, or an empty list on timeout or if the receiver was closed
+   * @throws DriverException if the server rejects the request or is unreachable
    */
   public List<Delivery> receive(int max, long waitMs) {
     long deadline =
@@ -86,9 +91,8 @@ public final class Receiver implements AutoCloseable {
   }
 
   /**
-   * Takes what is there.
-   *
-   * @throws DriverException if the server refuses, or cannot be reached
+   * Returns available messages without waiting for new ones.
+   * @throws DriverException if the server rejects the request or is unreachable
    */
   public List<Delivery> poll(int max) {
     for (String broker : brokers()) {
@@ -100,7 +104,9 @@ public final class Receiver implements AutoCloseable {
     return List.of();
   }
 
-  /** Waits until there may be messages, without taking them. */
+  /**
+   * Waits until messages may be available, without leasing them.
+   */
   public void awaitNews(long waitMs) {
     List<String> all = brokers();
     long pollMs = Math.min(waitMs, all.isEmpty() ? MISSING_QUEUE_MS : Group.WAIT_MS);
@@ -115,7 +121,7 @@ public final class Receiver implements AutoCloseable {
       CompletableFuture.anyOf(news.toArray(new CompletableFuture<?>[0]))
           .get(pollMs, TimeUnit.MILLISECONDS);
     } catch (TimeoutException nothingNew) {
-      log.trace("Nothing new in {}", subscription.topic(), nothingNew);
+      log.trace("No new messages in {}", subscription.topic(), nothingNew);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new DriverException(Problem.TIMED_OUT, nothing() + ": the thread was interrupted", e);
@@ -125,10 +131,12 @@ public final class Receiver implements AutoCloseable {
   }
 
   private String nothing() {
-    return "no messages of " + subscription.topic();
+    return "cannot receive messages of " + subscription.topic();
   }
 
-  /** Ends waiting. Messages that were taken can still be acknowledged. */
+  /**
+   * Ends all waits. Messages already received can still be acknowledged.
+   */
   @Override
   public void close() {
     closed.complete(false);
@@ -171,7 +179,7 @@ public final class Receiver implements AutoCloseable {
           connection.start(broker, pop.within(Request.USUAL_LIMIT_MS), Codes.NOTHING_POPPED));
     } catch (DriverException e) {
       if (e.problem() != Problem.NO_GROUP) {
-        // The broker may no longer have the queue.
+        // Expires the cached route, because the broker may no longer host the queue.
         brokers = new Brokers(brokers.all(), System.nanoTime());
         throw e;
       }
@@ -192,7 +200,7 @@ public final class Receiver implements AutoCloseable {
   private static boolean hasNews(Frame answer) {
     if (Boolean.parseBoolean(answer.field("pollingFull"))) {
       throw new DriverException(
-          Problem.BUSY, "too many consumers wait at the server. Try again a little later");
+          Problem.BUSY, "too many consumers are waiting at the server. Retry later");
     }
     return Boolean.parseBoolean(answer.field("hasMsg"));
   }

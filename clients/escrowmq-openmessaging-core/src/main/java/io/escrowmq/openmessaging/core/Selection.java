@@ -1,27 +1,33 @@
 package io.escrowmq.openmessaging.core;
 
 /**
- * Which messages of a queue a consumer wants.
- *
- * @param isCondition whether it is one on properties, in SQL; else it is {@code "a || b"} or {@code
- *     "*"}
+ * The filter that selects a consumer's messages.
+ * @param isCondition whether the expression is an SQL condition on properties; otherwise it is a tag expression such as {@code "a || b"} or {@code "*"}
  */
 public record Selection(boolean isCondition, String expression) {
 
-  /** Every message. */
+  /**
+   * Selects every message.
+   */
   public static final Selection ALL = tags("*");
 
-  /** Those with one of these tags. */
+  /**
+   * Selects messages that have one of these tags.
+   */
   public static Selection tags(String expression) {
     return new Selection(false, expression);
   }
 
-  /** Those whose properties meet a condition. */
+  /**
+   * Selects messages whose properties satisfy an SQL condition.
+   */
   public static Selection sql(String condition) {
     return new Selection(true, condition);
   }
 
-  /** The same for the client. */
+  /**
+   * Converts this filter to the light client's type.
+   */
   public io.escrowmq.light.internal.Selection of(String topic) {
     return isCondition
         ? io.escrowmq.light.internal.Selection.where(topic, expression)

@@ -24,10 +24,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends messages, and holds those of transactions. Thread-safe. */
+/**
+ * Sends normal messages and the half messages of transactions. Thread-safe.
+ */
 public final class Sender implements AutoCloseable {
 
-  /** Longest body, in bytes: the server takes no more. */
+  /**
+   * The maximum body size that the server accepts, in bytes.
+   */
   public static final int LONGEST_BODY = 4 * 1024 * 1024;
 
   private static final Logger log = LoggerFactory.getLogger(Sender.class);
@@ -35,7 +39,9 @@ public final class Sender implements AutoCloseable {
   /** The system flag of a half message. */
   private static final int HALF = 4;
 
-  /** As many as the client lets single messages be. */
+  /**
+   * Equals the client's limit on single messages in flight.
+   */
   private static final int MOST_BATCHES = 8_192;
 
   private final Connection connection;
@@ -51,11 +57,10 @@ public final class Sender implements AutoCloseable {
   }
 
   /**
-   * Connects.
-   *
-   * @param group id of the producer
-   * @param checks answers the server's questions about held messages; null if there will be none
-   * @throws DriverException if no server answers in time, or it does not know the user
+   * Connects to the servers.
+   * @param group the producer group
+   * @param checks answers check-backs; null if the producer sends no transactional messages
+   * @throws DriverException if no server responds in time, or the server rejects the credentials
    */
   public static Sender start(
       DriverSettings settings,
@@ -78,31 +83,36 @@ public final class Sender implements AutoCloseable {
           .orElseGet(InetAddress::getLoopbackAddress)
           .getHostAddress();
     } catch (SocketException e) {
-      log.debug("This machine does not tell its addresses", e);
+      log.debug("Cannot list the network addresses of this machine", e);
       return InetAddress.getLoopbackAddress().getHostAddress();
     }
   }
 
-  /** For other requests over the same connections. */
+  /**
+   * Returns the connection, for other requests.
+   */
   public Connection connection() {
     return connection;
   }
 
-  /** An address of this machine. */
+  /**
+   * Returns an IP address of this machine.
+   */
   public String host() {
     return host;
   }
 
-  /** For a message; no other has it. */
+  /**
+   * Returns a new, unique message id.
+   */
   public String newId() {
     return wire.newId();
   }
 
   /**
-   * Sends, and waits until the message is stored.
-   *
-   * @return its id
-   * @throws DriverException if it is not known to be stored
+   * Sends a message and waits until it is stored.
+   * @return the message id
+   * @throws DriverException if the server has not confirmed that the message is stored
    */
   public String send(Draft message, Placement placement) {
     return Faults.translated(
@@ -110,21 +120,24 @@ public final class Sender implements AutoCloseable {
   }
 
   /**
-   * Sends messages of one topic together: all of them are stored, or none.
-   *
-   * @throws DriverException if they are not known to be stored
+   * Sends messages of one topic as an atomic batch.
+   * @throws DriverException if the server has not confirmed that the messages are stored
    */
   public void send(List<Draft> messages) {
     connection.await(unstored(messages.get(0)), batch(messages));
   }
 
-  /** Sends without waiting. The future has the id, or fails with a {@link DriverException}. */
+  /**
+   * Sends a message asynchronously. The future completes with the message id, or fails with a {@link DriverException}.
+   */
   public CompletableFuture<String> sendAsync(Draft message, Placement placement) {
     return translated(
         message, () -> wire.sendPaced(message.outgoing(placement)).thenApply(Sent::id));
   }
 
-  /** Sends messages of one topic together, without waiting. */
+  /**
+   * Sends messages of one topic asynchronously, as an atomic batch.
+   */
   public CompletableFuture<?> sendAsync(List<Draft> messages) {
     return translated(messages.get(0), () -> wire.told(batch(messages)));
   }
@@ -140,12 +153,14 @@ public final class Sender implements AutoCloseable {
     }
   }
 
-  /** Sends without waiting; only the log hears if the message is lost. */
+  /**
+   * Sends a message asynchronously. A failure is only logged.
+   */
   public void sendOneway(Draft message, Placement placement) {
     CompletableFuture<?> unused =
         sendAsync(message, placement)
             .exceptionally(failure -> {
-              log.warn("A message that was sent one way is lost", failure);
+              log.warn("A one-way send failed; the message may be lost", failure);
               return "";
             });
   }
@@ -160,7 +175,7 @@ public final class Sender implements AutoCloseable {
       throw Faults.of(
           unstored(messages.get(0)),
           Codes.BUSY,
-          MOST_BATCHES + " lists of this producer are unanswered");
+          MOST_BATCHES + " batches of this producer are already in flight");
     }
     return queueOf(messages.get(0), Placement.ANYWHERE)
         .thenCompose(queue ->
@@ -172,10 +187,8 @@ public final class Sender implements AutoCloseable {
   }
 
   /**
-   * The first of two steps: the server keeps the message, and shows it to nobody before it is
-   * committed.
-   *
-   * @throws DriverException if it is not known to be kept
+   * Sends a half message, the first phase of a transaction. Consumers do not see the message until it is committed.
+   * @throws DriverException if the server has not confirmed that the message is stored
    */
   public HeldMessage hold(Draft message, Placement placement) {
     message.put("TRAN_MSG", "true");
@@ -203,7 +216,9 @@ public final class Sender implements AutoCloseable {
     return "the message to " + message.topic() + " is not known to be stored";
   }
 
-  /** Waits for answers to what was sent without waiting, then closes the connections. */
+  /**
+   * Waits for the responses to asynchronous sends, then closes the connections.
+   */
   @Override
   public void close() {
     try {

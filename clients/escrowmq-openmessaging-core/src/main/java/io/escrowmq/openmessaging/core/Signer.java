@@ -4,23 +4,26 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import org.jspecify.annotations.Nullable;
 
-/** The user of a producer or a consumer. Another one can take over while connections are open. */
+/**
+ * The credentials of a producer or consumer. They can be replaced while connections are open.
+ */
 public final class Signer {
 
   private String user;
   private String secret;
   private @Nullable Wire open;
 
-  /** For the user of the settings. */
+  /**
+   * Starts with the user and secret from the settings.
+   */
   public Signer(DriverSettings settings) {
     this.user = settings.user();
     this.secret = settings.secret();
   }
 
   /**
-   * Signs as this user from now on. Thread-safe.
-   *
-   * @param name empty if the servers ask nobody who they are
+   * Signs all further requests as this user. Thread-safe.
+   * @param name empty if the servers do not require authentication
    */
   public synchronized void use(String name, String newSecret) {
     if (!name.isEmpty() && newSecret.isEmpty()) {
@@ -33,7 +36,9 @@ public final class Signer {
     }
   }
 
-  /** Starts a client that signs as this says. */
+  /**
+   * Starts a client that signs its requests with these credentials.
+   */
   synchronized EscrowClient start(EscrowClient.Builder settings) {
     EscrowClient client = (user.isEmpty() ? settings : settings.user(user, secret)).start();
     open = new Wire(client);

@@ -4,32 +4,34 @@ import io.escrowmq.light.internal.Properties;
 import java.util.Map;
 
 /**
- * Properties that applications give to messages, among those that clients and servers need
- * themselves.
+ * Keeps the application's message properties apart from those reserved for clients and servers.
  */
 public final class UserProperties {
 
-  /** Of properties that drivers use for what the protocol has no field for. */
+  /**
+   * The prefix of the properties in which the drivers carry headers that the protocol has no field for.
+   */
   public static final String OF_DRIVERS = "OMS_";
 
   private UserProperties() {}
 
   /**
-   * Adds one.
-   *
-   * @throws DriverException if the protocol cannot carry it
+   * Adds a user property.
+   * @throws DriverException if the name or value is empty, the name is reserved, or the protocol cannot carry the text
    */
   public static void put(Draft message, String name, String value) {
     if (name.isBlank() || value.isEmpty()) {
       throw wrong(name, "is empty: leave it out");
     }
     if (isReserved(name)) {
-      throw wrong(name, "has a name that the server uses itself: take another one");
+      throw wrong(name, "has a name that the server uses itself: choose a different name");
     }
     message.put(name, value);
   }
 
-  /** All of a message. */
+  /**
+   * Returns all user properties of a message.
+   */
   public static Map<String, String> of(Fetched message) {
     Map<String, String> properties = Properties.all(message.stored().properties());
     properties.keySet().removeIf(UserProperties::isReserved);

@@ -1,7 +1,5 @@
 /**
- * What the OpenMessaging drivers have in common, over the light client: settings, sending, two
- * steps for a transaction, receiving with an acknowledgement for each message. Begin with {@link
- * io.escrowmq.openmessaging.core.Sender} and {@link io.escrowmq.openmessaging.core.Receiver}.
+ * The code that the OpenMessaging drivers share, built on the light client: settings, sending, two-phase transactions, and receiving with per-message acknowledgement. Start at {@link io.escrowmq.openmessaging.core.Sender} and {@link io.escrowmq.openmessaging.core.Receiver}.
  */
 @NullMarked
 package io.escrowmq.openmessaging.core;

@@ -10,12 +10,16 @@ import io.openmessaging.api.exception.OMSTransactionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Problems as the exceptions that this line of the API has for them. */
+/**
+ * Converts driver exceptions to the exceptions of this API version.
+ */
 final class Errors {
 
   private Errors() {}
 
-  /** Does something for an application. */
+  /**
+   * Runs an action and converts a driver exception that it throws.
+   */
   static <T> T translated(Supplier<T> action) {
     try {
       return action.get();
@@ -24,7 +28,9 @@ final class Errors {
     }
   }
 
-  /** The same without a result. */
+  /**
+   * Runs an action without a result and converts a driver exception that it throws.
+   */
   static void run(Runnable action) {
     try {
       action.run();
@@ -33,7 +39,9 @@ final class Errors {
     }
   }
 
-  /** For what a future failed with. */
+  /**
+   * Converts the failure of a future.
+   */
   static OMSRuntimeException any(@Nullable Throwable failure) {
     for (Throwable each = failure; each != null; each = each.getCause()) {
       if (each instanceof DriverException known) {

@@ -19,9 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an application begins. Attributes are read when something is created, because the API hides
- * every reason why an access point itself could not be made; those of the call outweigh those of
- * the access point. Thread-safe.
+ * The entry point for applications. Attributes are parsed only when a producer or consumer is created, because the API hides the cause of any failure to create the access point itself. Properties passed to a call override the access point's attributes. Thread-safe.
  */
 public class EscrowAccessPoint implements MessagingAccessPoint {
 
@@ -29,7 +27,9 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
 
   private final Properties attributes;
 
-  /** With what the application gave to the builder. */
+  /**
+   * Creates an access point with the attributes that the application passed to the builder.
+   */
   protected EscrowAccessPoint(Properties attributes) {
     this.attributes = attributes;
   }
@@ -88,14 +88,15 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
     return create(properties, all -> new EscrowOrderConsumer(consuming(all), Payloads.of(all)));
   }
 
-  /** Each application that subscribes to a topic gets its messages: it has to say who it is. */
+  /**
+   * Parses a consumer's settings. The group is required, because each subscribing application must receive all messages of a topic.
+   */
   private static DriverSettings consuming(Map<String, String> all) {
     DriverSettings settings = DriverSettings.of(all);
     if (settings.consumerId().isEmpty()) {
       throw new DriverException(
           Problem.BAD_SETTING,
-          "the consumer has no id: set the property GROUP_ID, the same for all instances of an"
-              + " application, another one for each application");
+          "the consumer has no id: set the property GROUP_ID to a value that all instances" + " of this application share and no other application uses");
     }
     return settings;
   }

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Receives several messages at a time, which are done together or not at all. Thread-safe. */
+/**
+ * Receives messages in batches. All messages of a batch are acknowledged or retried together. Thread-safe.
+ */
 final class EscrowBatchConsumer extends ListeningService implements BatchConsumer {
 
   EscrowBatchConsumer(DriverSettings settings, Payloads payloads) {

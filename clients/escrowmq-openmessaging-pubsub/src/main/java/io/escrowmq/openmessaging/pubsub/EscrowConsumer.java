@@ -13,7 +13,9 @@ import io.openmessaging.api.MessageSelector;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Receives messages one by one. Thread-safe. */
+/**
+ * Receives messages one at a time. Thread-safe.
+ */
 final class EscrowConsumer extends ListeningService implements Consumer {
 
   EscrowConsumer(DriverSettings settings, Payloads payloads) {

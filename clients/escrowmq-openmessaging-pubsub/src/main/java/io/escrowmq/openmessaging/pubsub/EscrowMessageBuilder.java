@@ -6,7 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the parts of a message. For one thread at a time. */
+/**
+ * Builds a message. Not thread-safe.
+ */
 final class EscrowMessageBuilder<T> implements MessageBuilder<T> {
 
   private final Payloads payloads;

@@ -25,8 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the messages of each partition one after the other: a message that fails is repeated,
- * and those behind it wait. Consumers of one id share out the partitions. Thread-safe.
+ * Receives the messages of each partition in order. A failed message is retried, and blocks the messages after it. The consumers of a group share the partitions. Thread-safe.
  */
 final class EscrowOrderConsumer extends Service<Connection> implements OrderConsumer {
 
@@ -37,7 +36,9 @@ final class EscrowOrderConsumer extends Service<Connection> implements OrderCons
   private final Payloads payloads;
   private final Map<String, Subscription> subscriptions = new ConcurrentHashMap<>();
 
-  /** Of all topics. Guarded by this object. */
+  /**
+   * The light client's subscription to all topics. Guarded by this object.
+   */
   private io.escrowmq.light.@Nullable Subscription listening;
 
   private record Subscription(Selection selection, Function<Fetched, OrderAction> listener) {}
@@ -128,7 +129,9 @@ final class EscrowOrderConsumer extends Service<Connection> implements OrderCons
     change();
   }
 
-  /** Does not wait: a listener may call it. */
+  /**
+   * Replaces the light client's subscription. Does not wait for the old one to close, because a listener may be the caller.
+   */
   private void change() {
     Connection now = now();
     io.escrowmq.light.Subscription former = listening;
@@ -165,7 +168,7 @@ final class EscrowOrderConsumer extends Service<Connection> implements OrderCons
 
   private void deliver(Received message) throws NotNow {
     Subscription subscription = subscriptions.get(message.topic());
-    // Unsubscribed a moment ago: whoever gets the partition next gets the message.
+    // If the topic was just unsubscribed, the partition's next owner receives the message.
     if (subscription == null
         || subscription.listener().apply(Fetched.of(message)) != OrderAction.Success) {
       throw new NotNow();
@@ -175,12 +178,14 @@ final class EscrowOrderConsumer extends Service<Connection> implements OrderCons
   private static Verdict failed(Received message, Throwable failure, Verdict again) {
     if (!(failure instanceof NotNow)) {
       log.warn(
-          "The listener failed on {}: it is repeated, and what follows it waits", message, failure);
+          "The listener failed on {}; the message is retried, and later messages of its" + " partition wait", message, failure);
     }
     return again;
   }
 
-  /** The message is to be repeated, and nothing is wrong. */
+  /**
+   * Requests a retry of the message without logging a failure.
+   */
   private static final class NotNow extends Exception {
     private static final long serialVersionUID = 1L;
   }

@@ -5,7 +5,9 @@ import io.openmessaging.api.Message;
 import io.openmessaging.api.SendResult;
 import io.openmessaging.api.order.OrderProducer;
 
-/** Sends messages whose order counts. Thread-safe. */
+/**
+ * Sends ordered messages. Thread-safe.
+ */
 final class EscrowOrderProducer extends SendingService implements OrderProducer {
 
   EscrowOrderProducer(DriverSettings settings, Payloads payloads) {

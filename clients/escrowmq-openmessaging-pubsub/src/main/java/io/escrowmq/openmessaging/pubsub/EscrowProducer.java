@@ -30,14 +30,16 @@ final class EscrowProducer extends SendingService implements Producer {
     return Errors.translated(() -> send(message, MessageMapping.toServer(message)));
   }
 
-  /** The API wants no exception: what the caller would never hear is logged. */
+  /**
+   * Logs driver errors instead of throwing them, because the API allows no exception here.
+   */
   @Override
   public void sendOneway(Message message) {
     try {
       var mapped = MessageMapping.toServer(message);
       running().sendOneway(mapped, MessageMapping.placement(mapped));
     } catch (DriverException e) {
-      log.warn("A message that was sent one way is lost", e);
+      log.warn("A one-way send failed; the message is lost", e);
     }
   }
 

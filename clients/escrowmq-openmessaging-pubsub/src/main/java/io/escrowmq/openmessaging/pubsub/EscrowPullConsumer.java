@@ -31,17 +31,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads partitions from offsets that it may choose. What it was told before it is started counts
- * from then on, and after each start. Thread-safe.
+ * Reads partitions from offsets that the application may choose. Subscriptions and assignments made before the start take effect at the start, and survive a restart. Thread-safe.
  */
 final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> implements PullConsumer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowPullConsumer.class);
 
-  /** New partitions are looked for after this time. */
+  /**
+   * The interval between checks for new partitions.
+   */
   private static final int LOOK_MS = 2_000;
 
-  /** Guarded by this object, as are the next two. */
+  /**
+   * This field and the next two are guarded by this object.
+   */
   private final Map<String, Selection> subscribed = new LinkedHashMap<>();
 
   private List<QueueName> assigned = List.of();
@@ -52,11 +55,10 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
       new ConcurrentHashMap<>();
 
   /**
-   * What there is while it runs.
-   *
+   * The resources of a started consumer.
    * @param telling calls the application's listeners
-   * @param shares by topic, as they were told last
-   * @param partitions the same of all partitions
+   * @param shares the last reported assignment of each topic
+   * @param partitions the last known partitions of each topic
    */
   record Running(
       Connection connection,
@@ -121,7 +123,9 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
     return all;
   }
 
-  /** Also with partitions of its own choice: operators see it then, and can move it. */
+  /**
+   * Joins the group even with manually assigned partitions, so that operators can see the consumer and reset its offsets.
+   */
   private void join(Running now) {
     leave.run();
     if (subscribed.isEmpty()) {
@@ -157,8 +161,8 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
   private static void guarded(Runnable telling) {
     try {
       telling.run();
-    } catch (RuntimeException e) { // whatever the application throws, too
-      log.warn("A listener has not heard of a topic's partitions", e);
+    } catch (RuntimeException e) { // includes anything that the application throws
+      log.warn("Could not notify a listener of a topic's partitions", e);
     }
   }
 
@@ -195,7 +199,7 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
       if (!fits.getAsBoolean()) {
         throw new DriverException(
             Problem.BAD_REQUEST,
-            "a consumer either subscribes to topics or is assigned partitions: take a second one");
+            "a consumer either subscribes to topics or is assigned partitions: use a second" + " consumer");
       }
       Running now = now();
       if (now != null) {
@@ -230,7 +234,7 @@ final class EscrowPullConsumer extends Service<EscrowPullConsumer.Running> imple
       synchronized (this) {
         if (subscribed.isEmpty() && assigned.isEmpty()) {
           throw new DriverException(
-              Problem.BAD_REQUEST, "the consumer reads nothing: call subscribe or assign first");
+              Problem.BAD_REQUEST, "the consumer has no subscription or assignment: call subscribe or assign first");
         }
       }
       return reader.poll(timeoutMs, MessageMapping::received);

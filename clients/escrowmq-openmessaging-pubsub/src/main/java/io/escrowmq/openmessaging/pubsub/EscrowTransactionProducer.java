@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends messages that belong to transactions. Thread-safe. */
+/**
+ * Sends transactional messages. Thread-safe.
+ */
 final class EscrowTransactionProducer extends SendingService implements TransactionProducer {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowTransactionProducer.class);
@@ -32,9 +34,8 @@ final class EscrowTransactionProducer extends SendingService implements Transact
   private final Map<String, Checker> byTopic = new ConcurrentHashMap<>();
 
   /**
-   * Who answers for messages of a topic.
-   *
-   * @param written the application's object
+   * The checker that answers the check-backs of one topic.
+   * @param written the application's checker object
    */
   private record Checker(Object written, Function<Fetched, TransactionStatus> answer) {}
 
@@ -74,13 +75,15 @@ final class EscrowTransactionProducer extends SendingService implements Transact
                 MessageMapping.own(message, payloads(), executer.payloadClass()), argument));
   }
 
-  /** An exception of the local transaction decides nothing: the server asks what came of it. */
+  /**
+   * If the local transaction throws, no decision is sent, and a check-back resolves the transaction.
+   */
   private SendResult execute(Message message, Supplier<TransactionStatus> localTransaction) {
     TransactionalResult result = prepare(message);
     switch (localTransaction.get()) {
       case CommitTransaction -> result.commit();
       case RollbackTransaction -> result.rollback();
-      case Unknow -> log.debug("The server asks about message {}", result.getMessageId());
+      case Unknow -> log.debug("The outcome of message {} is left to a check-back", result.getMessageId());
     }
     return result;
   }
@@ -112,7 +115,9 @@ final class EscrowTransactionProducer extends SendingService implements Transact
         topic, new Checker(checker, message -> checker.check(MessageMapping.received(message))));
   }
 
-  /** One checker for a topic, and none beside the one for all topics. */
+  /**
+   * Registers a checker, unless the topic already has one or the producer has a checker for all topics.
+   */
   private boolean register(String topic, Checker checker) {
     return common == null && byTopic.putIfAbsent(topic, checker) == null;
   }
@@ -126,7 +131,7 @@ final class EscrowTransactionProducer extends SendingService implements Transact
       status = checker.answer().apply(message);
     } else {
       log.warn(
-          "The server asks about a message to {}, and no checker is registered for that topic",
+          "Received a check-back for a message to {}, but no checker is registered for that" + " topic",
           message.topic());
     }
     return switch (status) {

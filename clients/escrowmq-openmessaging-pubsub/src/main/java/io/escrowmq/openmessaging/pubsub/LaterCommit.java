@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Takes the word about a message that is worked on elsewhere. The first one counts. */
+/**
+ * Accepts the result for a message that is processed asynchronously. Only the first result counts.
+ */
 final class LaterCommit extends AsyncConsumeContext {
 
   private final Delivery delivery;
@@ -16,9 +18,8 @@ final class LaterCommit extends AsyncConsumeContext {
   private final AtomicBoolean done = new AtomicBoolean();
 
   /**
-   * For one message.
-   *
-   * @param uncommitted gets a permit back when there is a word
+   * Creates the context of one message.
+   * @param uncommitted a permit is released when the result arrives
    */
   LaterCommit(Delivery delivery, ListeningService.Settling settling, Semaphore uncommitted) {
     this.delivery = delivery;

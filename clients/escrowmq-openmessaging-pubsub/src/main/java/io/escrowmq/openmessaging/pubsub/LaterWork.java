@@ -10,14 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls a listener that returns before its messages are done. A message that it never speaks about
- * again is delivered again, and holds up others only until then.
+ * Calls an asynchronous listener, which returns before its message is processed. A message that the listener never commits is redelivered. At the limit of uncommitted messages, the next message waits for at most the acknowledgement timeout.
  */
 final class LaterWork implements ListeningService.Work {
 
   private static final Logger log = LoggerFactory.getLogger(LaterWork.class);
 
-  /** Messages of a topic that a listener may have at a time. */
+  /**
+   * The maximum number of uncommitted messages per topic.
+   */
   private static final int MOST_UNCOMMITTED = 1_000;
 
   private static final long DRAIN_SECONDS = 20;
@@ -38,8 +39,7 @@ final class LaterWork implements ListeningService.Work {
     try {
       if (!uncommitted.tryAcquire(ackTimeoutMs, TimeUnit.MILLISECONDS)) {
         log.warn(
-            "{} messages of {} were not committed in time, and are delivered again: does every way"
-                + " through the listener call commit?",
+            "{} messages of {} were not committed in time, and are delivered again: check" + " that every path through the listener calls commit",
             MOST_UNCOMMITTED,
             topic);
       }

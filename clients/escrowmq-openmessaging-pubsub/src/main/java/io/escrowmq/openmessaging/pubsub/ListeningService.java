@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Consumers whose messages are acknowledged one by one, in any order. Thread-safe. */
+/**
+ * The base class of consumers whose messages are acknowledged individually, in any order. Thread-safe.
+ */
 abstract class ListeningService extends Service<Connection> implements ConsumerBase {
 
   private final Payloads payloads;
@@ -23,20 +25,30 @@ abstract class ListeningService extends Service<Connection> implements ConsumerB
   private final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
   private final Map<String, Listening> active = new LinkedHashMap<>();
 
-  /** What an application wants of a topic, and does with it. */
+  /**
+   * The filter and the handler of one topic.
+   */
   private record Subscription(Selection selection, Work work) {}
 
-  /** Works on deliveries, and settles them now or later. */
+  /**
+   * Processes deliveries, and settles them immediately or later.
+   */
   interface Work {
 
-    /** Deliveries of one call. */
+    /**
+     * Processes the deliveries of one listener call.
+     */
     void on(List<Delivery> deliveries, Settling settling);
 
-    /** Waits for those that are settled later. */
+    /**
+     * Waits for deliveries that are settled asynchronously.
+     */
     default void awaitSettled() {}
   }
 
-  /** Settles deliveries as a listener says. */
+  /**
+   * Acknowledges or retries deliveries, depending on the listener's result.
+   */
   record Settling(int retryDelayMs) {
 
     void settle(List<Delivery> deliveries, @Nullable Action action) {
@@ -84,7 +96,9 @@ abstract class ListeningService extends Service<Connection> implements ConsumerB
     closing.close();
   }
 
-  /** One listener for a topic: another one takes its place. */
+  /**
+   * Sets the listener of a topic, replacing any previous listener.
+   */
   final void listen(String topic, Selection selection, Work work) {
     Errors.run(() -> {
       if (topic == null || topic.isBlank()) {
@@ -117,7 +131,7 @@ abstract class ListeningService extends Service<Connection> implements ConsumerB
   }
 
   private Listening begin(Connection open, String topic, Subscription wish) {
-    // Who may not consume hears it here, and not only in the log.
+    // A consumer without permission gets an exception here, rather than only a log entry later.
     open.introduce(topic, settings().consumerId());
     Receiver receiver =
         new Receiver(

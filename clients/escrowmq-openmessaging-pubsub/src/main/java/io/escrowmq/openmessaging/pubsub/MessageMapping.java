@@ -11,14 +11,18 @@ import io.openmessaging.api.Message.SystemPropKey;
 import io.openmessaging.api.SendResult;
 import io.openmessaging.api.TopicPartition;
 
-/** Messages, results and partitions of the API as those of the server, and back. */
+/**
+ * Converts messages, results and partitions between the API's types and the server's.
+ */
 final class MessageMapping {
 
   private static final char PARTITION_NUMBER = '#';
 
   private MessageMapping() {}
 
-  /** For sending. */
+  /**
+   * Converts a message for sending.
+   */
   static Draft toServer(Message message) {
     Draft mapped = new Draft(message.getTopic(), message.getBody());
     for (String name : message.getUserProperties().stringPropertyNames()) {
@@ -33,18 +37,24 @@ final class MessageMapping {
     return mapped;
   }
 
-  /** Messages of one key are delivered one after the other. */
+  /**
+   * Sets the ordering key. Messages with the same key are delivered in order.
+   */
   static void order(Draft message, String shardingKey) {
     message.put(Properties.ORDERING_KEY, shardingKey);
   }
 
-  /** Where a message goes. */
+  /**
+   * Returns the partition selector of a message.
+   */
   static Placement placement(Draft message) {
     String key = message.property(Properties.ORDERING_KEY);
     return key == null ? Placement.ANYWHERE : Placement.by(key);
   }
 
-  /** Tells the application the id that a message got. */
+  /**
+   * Sets the id of a stored message on the message and on the result.
+   */
   static <R extends SendResult> R stored(Message message, String id, R result) {
     message.setMsgID(id);
     result.setMessageId(id);
@@ -52,18 +62,24 @@ final class MessageMapping {
     return result;
   }
 
-  /** A received message. */
+  /**
+   * Converts a received message.
+   */
   static Message received(Fetched message) {
     return fill(new Message(), message);
   }
 
-  /** A received message with the object in it. */
+  /**
+   * Converts a received message and deserializes its body.
+   */
   static <T> ReceivedMessage<T> received(Fetched message, Payloads payloads, Class<T> type) {
     return fill(
         new ReceivedMessage<>(payloads.value(message.topic(), message.body(), type)), message);
   }
 
-  /** The application's own message with the object in it, for its local transaction. */
+  /**
+   * Copies an outgoing message and deserializes its body, for the local transaction.
+   */
   static <T> ReceivedMessage<T> own(Message message, Payloads payloads, Class<T> type) {
     ReceivedMessage<T> own =
         new ReceivedMessage<>(payloads.value(message.getTopic(), message.getBody(), type));

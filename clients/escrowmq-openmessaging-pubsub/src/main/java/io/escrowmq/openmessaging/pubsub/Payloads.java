@@ -12,8 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects as bodies of messages, with the application's serializer and deserializer. Without them
- * there are texts, in UTF-8, and bytes. As thread-safe as they are.
+ * Converts between objects and message bodies with the application's serializer and deserializer. Without them, only UTF-8 strings and byte arrays are supported. Thread-safe if they are.
  */
 final class Payloads {
 
@@ -26,9 +25,11 @@ final class Payloads {
     this.deserializer = deserializer;
   }
 
-  /** With the classes that the attributes name. */
+  /**
+   * Creates a codec with the classes that the attributes name.
+   */
   static Payloads of(Map<String, String> attributes) {
-    @SuppressWarnings("unchecked") // what it takes is known to the application only
+    @SuppressWarnings("unchecked") // only the application knows the serializer's type
     Serializer<Object> serializer =
         (Serializer<Object>) made(attributes, OMSBuiltinKeys.SERIALIZER, Serializer.class);
     return new Payloads(
@@ -50,19 +51,22 @@ final class Payloads {
     } catch (ReflectiveOperationException | ClassCastException e) {
       throw new DriverException(
           Problem.BAD_SETTING,
-          ("the %s %s cannot be used: it has to be a public class that implements %s, with"
-                  + " a constructor without parameters")
+          ("the %s %s cannot be used: it must be a public class that implements %s and has a" + " no-argument constructor")
               .formatted(attribute, name, type.getSimpleName()),
           e);
     }
   }
 
-  /** A builder of messages with objects. */
+  /**
+   * Returns a builder of messages whose values this codec serializes.
+   */
   <T> MessageBuilder<T> builder() {
     return new EscrowMessageBuilder<>(this);
   }
 
-  /** The body for an object. */
+  /**
+   * Serializes an object to a message body.
+   */
   byte[] body(@Nullable String topic, @Nullable Object value) {
     if (serializer != null) {
       return serializer.serialize(topic, value);
@@ -75,13 +79,15 @@ final class Payloads {
     }
     throw new DriverException(
         Problem.BAD_MESSAGE,
-        "without a serializer a message takes bytes and texts only, and got "
+        "without a serializer a value must be a byte array or a string, but got "
             + (value == null ? "nothing" : "a " + value.getClass().getName())
-            + ": name one in the property "
+            + ": set a serializer in the property "
             + OMSBuiltinKeys.SERIALIZER);
   }
 
-  /** The object in a body. */
+  /**
+   * Deserializes a message body.
+   */
   <T> @Nullable T value(String topic, byte[] body, Class<T> type) {
     Object value = body;
     if (deserializer != null) {
@@ -94,8 +100,7 @@ final class Payloads {
     }
     throw new DriverException(
         Problem.BAD_MESSAGE,
-        ("a message of %s has a %s, and its listener wants a %s: name a deserializer that"
-                + " makes one in the property %s")
+        ("a message of %s has a %s, but its listener expects a %s: set a matching" + " deserializer in the property %s")
             .formatted(
                 topic, value.getClass().getName(), type.getName(), OMSBuiltinKeys.DESERIALIZER));
   }

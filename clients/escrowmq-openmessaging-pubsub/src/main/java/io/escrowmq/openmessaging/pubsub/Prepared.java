@@ -3,7 +3,9 @@ package io.escrowmq.openmessaging.pubsub;
 import io.escrowmq.openmessaging.core.HeldMessage;
 import io.openmessaging.api.TransactionalResult;
 
-/** A message that waits for its transaction. Thread-safe. */
+/**
+ * The result of sending a half message, through which the application commits or rolls back. Thread-safe.
+ */
 final class Prepared extends TransactionalResult {
 
   private final HeldMessage held;

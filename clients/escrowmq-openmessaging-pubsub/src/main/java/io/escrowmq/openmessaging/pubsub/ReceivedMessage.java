@@ -3,7 +3,9 @@ package io.escrowmq.openmessaging.pubsub;
 import io.openmessaging.api.GenericMessage;
 import org.jspecify.annotations.Nullable;
 
-/** A message with the object in its body. */
+/**
+ * A message with its deserialized value.
+ */
 final class ReceivedMessage<T> extends GenericMessage<T> {
 
   private static final long serialVersionUID = 1L;

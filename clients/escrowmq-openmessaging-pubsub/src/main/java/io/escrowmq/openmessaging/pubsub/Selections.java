@@ -5,17 +5,23 @@ import io.openmessaging.api.ExpressionType;
 import io.openmessaging.api.MessageSelector;
 import org.jspecify.annotations.Nullable;
 
-/** What an application writes about the messages that it wants. */
+/**
+ * Converts the API's tag expressions and selectors to filters.
+ */
 final class Selections {
 
   private Selections() {}
 
-  /** Tags; nothing means all. */
+  /**
+   * Converts a tag expression. Null selects all messages.
+   */
   static Selection of(@Nullable String tags) {
     return tags == null ? Selection.ALL : Selection.tags(tags);
   }
 
-  /** Tags or a condition; nothing means all. */
+  /**
+   * Converts a tag expression or an SQL condition. Null selects all messages.
+   */
   static Selection of(@Nullable MessageSelector selector) {
     if (selector == null || selector.getSubExpression() == null) {
       return Selection.ALL;

@@ -12,7 +12,9 @@ import io.openmessaging.api.SendResult;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What producers have in common. Thread-safe. */
+/**
+ * The base class of the producers. Thread-safe.
+ */
 abstract class SendingService extends Service<Sender> implements ProducerBase {
 
   private final Payloads payloads;
@@ -27,7 +29,9 @@ abstract class SendingService extends Service<Sender> implements ProducerBase {
     return open(settings().producerGroup(null), null);
   }
 
-  /** Connects a producer that is asked about its transactions. */
+  /**
+   * Connects a producer of the given group, with an optional handler for check-backs.
+   */
   final Sender open(String group, @Nullable Function<Fetched, Outcome> checks) {
     return Sender.start(settings(), signer(), group, checks);
   }
@@ -41,7 +45,9 @@ abstract class SendingService extends Service<Sender> implements ProducerBase {
     return payloads;
   }
 
-  /** Sends, and waits until the message is stored. */
+  /**
+   * Sends a message and waits until it is stored.
+   */
   final SendResult send(Message message, Draft mapped) {
     return MessageMapping.stored(
         message, running().send(mapped, MessageMapping.placement(mapped)), new SendResult());

@@ -11,9 +11,8 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a producer or a consumer, which may be started again. Thread-safe.
- *
- * @param <R> what there is while it runs
+ * The life cycle of a producer or consumer, which can be restarted. Thread-safe.
+ * @param <R> the resources that exist while the client runs
  */
 abstract class Service<R> implements Admin {
 
@@ -27,10 +26,14 @@ abstract class Service<R> implements Admin {
     this.signer = new Signer(settings);
   }
 
-  /** Connects. */
+  /**
+   * Connects and returns the resources of the running client.
+   */
   abstract R open();
 
-  /** Ends what is under way, and closes the connections. */
+  /**
+   * Finishes operations in progress and closes the connections.
+   */
   abstract void close(R ending);
 
   final DriverSettings settings() {
@@ -41,12 +44,16 @@ abstract class Service<R> implements Admin {
     return signer;
   }
 
-  /** What there is; null if this is not started. */
+  /**
+   * Returns the resources, or null if the client is not running.
+   */
   final @Nullable R now() {
     return running;
   }
 
-  /** The same for calls that need the server. */
+  /**
+   * Returns the resources, and fails if the client is not running.
+   */
   final R running() {
     R now = running;
     if (now == null) {
@@ -67,7 +74,9 @@ abstract class Service<R> implements Admin {
     return closed;
   }
 
-  /** Connects; does nothing if this was started before. */
+  /**
+   * Connects. Does nothing if the client is already started.
+   */
   @Override
   public final synchronized void start() {
     if (running == null) {
@@ -76,7 +85,9 @@ abstract class Service<R> implements Admin {
     }
   }
 
-  /** Waits for what is under way; does nothing if this is not started. */
+  /**
+   * Waits for operations in progress, then disconnects. Does nothing if the client is not started.
+   */
   @Override
   public final synchronized void shutdown() {
     R ending = running;
@@ -87,7 +98,9 @@ abstract class Service<R> implements Admin {
     }
   }
 
-  /** Counts from the next request on, also over connections that are open. */
+  /**
+   * Takes effect with the next request, including on open connections.
+   */
   @Override
   public final void updateCredential(Properties credentials) {
     String user = credentials.getProperty(OMSBuiltinKeys.ACCESS_KEY);
@@ -95,7 +108,7 @@ abstract class Service<R> implements Admin {
     if (user == null || secret == null) {
       throw Errors.of(
           new DriverException(
-              Problem.BAD_SETTING, "credentials take both accessKey and secretKey"));
+              Problem.BAD_SETTING, "credentials require both accessKey and secretKey"));
     }
     Errors.run(() -> signer.use(user, secret));
   }

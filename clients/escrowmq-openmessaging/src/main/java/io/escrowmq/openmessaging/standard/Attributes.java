@@ -5,9 +5,8 @@ import io.openmessaging.OMS;
 import io.openmessaging.interceptor.Context;
 
 /**
- * What the two halves of an interceptor share.
- *
- * @param attributes one object for one message
+ * The context that an interceptor's pre and post methods share.
+ * @param attributes a separate instance for each message
  */
 record Attributes(KeyValue attributes) implements Context {
 

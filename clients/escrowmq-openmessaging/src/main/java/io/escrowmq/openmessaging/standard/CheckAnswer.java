@@ -4,7 +4,9 @@ import io.escrowmq.light.Outcome;
 import io.openmessaging.exception.OMSTransactionException;
 import io.openmessaging.producer.TransactionStateCheckListener.TransactionalContext;
 
-/** Takes a check listener's answer, which is "unknown" if it gives none. Thread-safe. */
+/**
+ * Records a check listener's answer, which defaults to "unknown". Thread-safe.
+ */
 final class CheckAnswer implements TransactionalContext {
 
   private static final int TRANSACTION = 1500;
@@ -27,7 +29,9 @@ final class CheckAnswer implements TransactionalContext {
     say(Outcome.UNKNOWN);
   }
 
-  /** Ends the question. */
+  /**
+   * Ends the check-back and returns the answer. Later answers are rejected.
+   */
   synchronized Outcome end() {
     given = true;
     return state;
@@ -37,8 +41,7 @@ final class CheckAnswer implements TransactionalContext {
     if (given) {
       throw new OMSTransactionException(
           TRANSACTION,
-          "the check has returned, and its answer is given: answer within check(); the server asks"
-              + " again as long as it hears \"unknown\"");
+          "the check has returned and its answer was sent: answer within check(); the" + " server repeats the check-back while the answer is \"unknown\"");
     }
     state = answer;
   }

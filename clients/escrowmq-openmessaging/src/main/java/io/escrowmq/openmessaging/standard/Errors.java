@@ -9,12 +9,16 @@ import io.openmessaging.exception.OMSTimeOutException;
 import io.openmessaging.exception.OMSTransactionException;
 import java.util.function.Supplier;
 
-/** Problems as the exceptions that this line of the API has for them. */
+/**
+ * Converts driver exceptions to the exceptions of this API version.
+ */
 final class Errors {
 
   private Errors() {}
 
-  /** Does something for an application. */
+  /**
+   * Runs an action and converts a driver exception that it throws.
+   */
   static <T> T translated(Supplier<T> action) {
     try {
       return action.get();
@@ -23,7 +27,9 @@ final class Errors {
     }
   }
 
-  /** The same without a result. */
+  /**
+   * Runs an action without a result and converts a driver exception that it throws.
+   */
   static void run(Runnable action) {
     try {
       action.run();

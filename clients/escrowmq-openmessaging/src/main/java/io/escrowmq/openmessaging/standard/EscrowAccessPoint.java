@@ -17,21 +17,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an application begins. Attributes are read when something is created, because the API hides
- * every reason why an access point itself could not be made. Thread-safe.
+ * The entry point for applications. Attributes are parsed only when a producer, consumer or resource manager is created, because the API hides the cause of any failure to create the access point itself. Thread-safe.
  */
 public class EscrowAccessPoint implements MessagingAccessPoint {
 
   private static final String VERSION = "1.0.0-alpha";
   private static final int BODY_TOO_LARGE = 1413;
 
-  /** What the API writes for an account that the address does not have. */
+  /**
+   * The value that the API sets when the URL has no account.
+   */
   private static final String NO_ACCOUNT = "null";
 
   private final KeyValue attributes;
   private volatile @Nullable String namespace;
 
-  /** With the parts of the address, and what the application added. */
+  /**
+   * Creates an access point from the parts of the URL and the attributes that the application added.
+   */
   protected EscrowAccessPoint(KeyValue attributes) {
     this.attributes = attributes;
   }
@@ -71,26 +74,32 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
     return EscrowAccessPoint::message;
   }
 
-  /** A message to a queue. */
+  /**
+   * Creates a message addressed to a queue.
+   */
   static Message message(@Nullable String queue, byte @Nullable [] body) {
     if (body != null && body.length > Sender.LONGEST_BODY) {
       throw new OMSMessageFormatException(
           BODY_TOO_LARGE,
-          "the body has %s bytes, and at most %s are".formatted(body.length, Sender.LONGEST_BODY)
-              + " possible: send several messages, or the place where the data is");
+          "the body has %s bytes, but at most %s are".formatted(body.length, Sender.LONGEST_BODY)
+              + " allowed: split the message, or send a reference to the data");
     }
     EscrowMessage message = new EscrowMessage(Receipt.NOT_RECEIVED, body);
     message.header().setDestination(queue);
     return message;
   }
 
-  /** How queues are written at the moment. */
+  /**
+   * Returns the mapping of queue names for the current namespace.
+   */
   final QueueNames names() {
     String current = namespace;
     return new QueueNames(current == null ? settings().namespace() : current);
   }
 
-  /** Counts for what is created from now on. */
+  /**
+   * Sets the namespace of producers and consumers created after this call.
+   */
   final void use(String newNamespace) {
     namespace = newNamespace;
   }

@@ -20,7 +20,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Receives messages of one queue, by a listener or by asking. Thread-safe. */
+/**
+ * Receives messages of one queue, through a listener or by polling. Thread-safe.
+ */
 final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Consumer {
 
   private final DriverSettings settings;
@@ -28,18 +30,21 @@ final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Co
   private final List<ConsumerInterceptor> interceptors = new CopyOnWriteArrayList<>();
   private volatile @Nullable Binding binding;
 
-  /** What there is while the consumer runs. */
+  /**
+   * The resources of a started consumer.
+   */
   record Running(Connection connection, MessageMapping mapping, QueueRules rules) {}
 
   /**
-   * A queue, and what is done with its messages.
-   *
-   * @param calls null for a consumer that asks
-   * @param active null while the consumer does not run
+   * A bound queue and its listener.
+   * @param calls null for a consumer that polls
+   * @param active null while the consumer is not running
    */
   private record Binding(String queue, @Nullable ListenerCalls calls, @Nullable Active active) {}
 
-  /** A binding at work. */
+  /**
+   * The receiver of a binding while the consumer runs, and its listener's dispatcher, if any.
+   */
   private record Active(Receiver receiver, @Nullable Listening listening) {
 
     void end() {
@@ -214,8 +219,7 @@ final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Co
       if (active.listening() != null) {
         throw new DriverException(
             Problem.BAD_REQUEST,
-            "the consumer has a listener, which gets the messages: bind the queue without one to"
-                + " ask for them");
+            "the consumer has a listener, which receives the messages: to poll, bind the" + " queue without a listener");
       }
       long end =
           System.nanoTime()
@@ -231,12 +235,14 @@ final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Co
     });
   }
 
-  /** Begins to receive; a queue that is not there is an error. */
+  /**
+   * Starts receiving. Fails if the queue does not exist.
+   */
   private Binding activated(Binding wanted, Running now) {
     String topic = names.topic(wanted.queue());
     String id = settings.consumerId().isEmpty() ? DriverSettings.COMMON_ID : settings.consumerId();
     now.connection().partitions(topic);
-    // Who may not consume hears it here, and not only in the log.
+    // A consumer without permission gets an exception here, rather than only a log entry later.
     now.connection().introduce(topic, id);
     Receiver receiver =
         new Receiver(
@@ -260,8 +266,7 @@ final class EscrowConsumer extends Service<EscrowConsumer.Running> implements Co
     if (listening == null) {
       throw new DriverException(
           Problem.BAD_REQUEST,
-          "the consumer has no listener that could be suspended: it gets messages only when it asks"
-              + " for them");
+          "the consumer has no listener to suspend: it receives messages only when it polls");
     }
     return listening;
   }

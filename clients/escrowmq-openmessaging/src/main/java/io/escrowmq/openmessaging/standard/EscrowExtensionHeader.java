@@ -3,10 +3,14 @@ package io.escrowmq.openmessaging.standard;
 import io.openmessaging.extension.ExtensionHeader;
 import org.jspecify.annotations.Nullable;
 
-/** The optional headers of a message. For one thread at a time. */
+/**
+ * The optional headers of a message. Not thread-safe.
+ */
 final class EscrowExtensionHeader implements ExtensionHeader {
 
-  /** Of a partition and an offset that are not set. */
+  /**
+   * The value of an unset partition or offset.
+   */
   static final int NONE = -1;
 
   private int partition = NONE;

@@ -3,7 +3,9 @@ package io.escrowmq.openmessaging.standard;
 import io.openmessaging.message.Header;
 import org.jspecify.annotations.Nullable;
 
-/** The standard headers of a message. For one thread at a time. */
+/**
+ * The standard headers of a message. Not thread-safe.
+ */
 final class EscrowHeader implements Header {
 
   static final short DEFAULT_PRIORITY = 5;
@@ -43,7 +45,9 @@ final class EscrowHeader implements Header {
     return this;
   }
 
-  /** Takes 1 to 10; the standard says that others are ignored. */
+  /**
+   * Accepts 1 to 10. Other values are ignored, as the standard requires.
+   */
   @Override
   public EscrowHeader setPriority(short value) {
     if (value >= LOWEST_PRIORITY && value <= HIGHEST_PRIORITY) {

@@ -8,7 +8,9 @@ import io.openmessaging.message.Message;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A message with its headers. For one thread at a time. */
+/**
+ * A message with its headers. Not thread-safe.
+ */
 final class EscrowMessage implements Message {
 
   private final EscrowHeader header = new EscrowHeader();

@@ -36,7 +36,9 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
   private final @Nullable TransactionStateCheckListener checkListener;
   private final List<ProducerInterceptor> interceptors = new CopyOnWriteArrayList<>();
 
-  /** What there is while the producer runs. */
+  /**
+   * The resources of a started producer.
+   */
   record Running(Sender sender, MessageMapping mapping, QueueRules rules) {}
 
   /** The id of a sent message. */
@@ -144,7 +146,9 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
     sendOneway(List.of(message));
   }
 
-  /** The standard wants no exception: what the caller would never hear is logged. */
+  /**
+   * Logs driver errors instead of throwing them, because the standard allows no exception here.
+   */
   @Override
   public void sendOneway(List<Message> messages) {
     try {
@@ -154,7 +158,7 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
       }
       interception.sent();
     } catch (DriverException e) {
-      log.warn("Messages that were sent one way are lost", e);
+      log.warn("A one-way send failed; its messages are lost", e);
     }
   }
 
@@ -174,8 +178,7 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
       if (checkListener == null) {
         throw new DriverException(
             Problem.TRANSACTION,
-            "this producer has nobody who answers the server's questions about transactions: make"
-                + " it with createProducer(TransactionStateCheckListener)");
+            "this producer has no listener for transaction check-backs: create it with" + " createProducer(TransactionStateCheckListener)");
       }
       Interception interception = new Interception(interceptors, List.of(message));
       List<HeldMessage> held = hold(outgoing(message));
@@ -186,7 +189,9 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
     });
   }
 
-  /** All of them, or none. */
+  /**
+   * Sends all messages as half messages. If one fails, rolls back those already sent.
+   */
   private List<HeldMessage> hold(List<Outgoing> messages) {
     List<HeldMessage> held = new ArrayList<>();
     try {
@@ -213,8 +218,7 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
   }
 
   /**
-   * Copies for the queues that routes lead to, and the message itself, last: when it is stored,
-   * they are too.
+   * Returns a copy for each routing target, followed by the message itself. The original comes last, so that the copies are stored once the original is.
    */
   private List<Outgoing> outgoing(Message message) {
     Running now = running();
@@ -230,7 +234,9 @@ final class EscrowProducer extends Service<EscrowProducer.Running> implements Pr
     return all;
   }
 
-  /** What the standard says that a message has when the call returns. */
+  /**
+   * Sets the headers that the standard requires a message to have when the send returns.
+   */
   private static void stamp(Message message, Sender sender) {
     Header header = message.header();
     if (header.getMessageId() == null) {

@@ -8,7 +8,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The interceptors of one send operation. One that fails before the message is sent stops it. */
+/**
+ * Runs the interceptors of one send operation. An interceptor that throws before the send aborts the send.
+ */
 final class Interception {
 
   private static final Logger log = LoggerFactory.getLogger(Interception.class);
@@ -17,7 +19,9 @@ final class Interception {
   private final List<Message> messages;
   private final List<Context> contexts;
 
-  /** Calls them for messages that are going to be sent. */
+  /**
+   * Calls {@code preSend} for each message.
+   */
   Interception(List<ProducerInterceptor> all, List<Message> messages) {
     this.interceptors = List.copyOf(all);
     this.messages = List.copyOf(messages);
@@ -29,7 +33,9 @@ final class Interception {
     }
   }
 
-  /** Calls them for the same messages after they were sent; that cannot be undone any more. */
+  /**
+   * Calls {@code postSend} for each message. Failures are only logged, because the send cannot be undone.
+   */
   void sent() {
     for (int i = 0; i < messages.size(); i++) {
       for (ProducerInterceptor each : interceptors) {

@@ -13,10 +13,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Calls a listener between the interceptors of its consumer.
- *
- * @param batch most messages of a call
- * @param listener takes them together with what acknowledges them
+ * Calls a listener, with the consumer's interceptors before and after.
+ * @param batch the maximum number of messages per call
+ * @param listener passes the messages to the application's listener, with a context that acknowledges them
  */
 record ListenerCalls(
     int batch, Consumer<List<Message>> listener, List<ConsumerInterceptor> interceptors) {
@@ -38,7 +37,9 @@ record ListenerCalls(
         interceptors);
   }
 
-  /** Messages may all have been too old. */
+  /**
+   * Calls the listener, unless the list is empty because all messages have expired.
+   */
   void accept(List<Message> messages) {
     if (messages.isEmpty()) {
       return;
@@ -63,7 +64,9 @@ record ListenerCalls(
     Errors.run(() -> Receipt.acknowledge(receipts));
   }
 
-  /** Acknowledges some messages of a batch, or all. */
+  /**
+   * Acknowledges some or all messages of a batch.
+   */
   private record BatchContext(List<Message> messages) implements BatchMessageListener.Context {
 
     @Override

@@ -18,8 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of the standard as messages of the server, and back. What the server has no field for
- * travels in properties of its own. Thread-safe.
+ * Converts between OpenMessaging messages and server messages. Headers that the server has no field for are carried in driver properties. Thread-safe.
  */
 final class MessageMapping {
 
@@ -45,9 +44,8 @@ final class MessageMapping {
   }
 
   /**
-   * For sending.
-   *
-   * @param topic where to; not always the message's own destination
+   * Converts a message for sending.
+   * @param topic the target topic, which differs from the message's destination for a routed copy
    */
   Draft toServer(Message message, String topic) {
     Draft mapped = new Draft(topic, message.getData());
@@ -83,7 +81,9 @@ final class MessageMapping {
     }
   }
 
-  /** Where in its queue a message wants to be. */
+  /**
+   * Returns the partition selector that the message's headers request.
+   */
   static Placement placement(Message message) {
     ExtensionHeader extension = message.extensionHeader().orElse(null);
     if (extension == null) {
@@ -96,20 +96,26 @@ final class MessageMapping {
     return key == null || key.isEmpty() ? Placement.ANYWHERE : Placement.by(key);
   }
 
-  /** Like that, for copies in other queues, whose partitions have nothing to do with the number. */
+  /**
+   * Returns the partition selector for a routed copy: keeps the ordering key, but ignores a partition number, which applies only to the original queue.
+   */
   static Placement orderOnly(Message message) {
     Placement wish = placement(message);
     return wish.partition() >= 0 ? Placement.ANYWHERE : wish;
   }
 
-  /** Gives a message its own id as the id of its transaction, unless it has one. */
+  /**
+   * Sets the transaction id to the message id, unless a transaction id is already set.
+   */
   static void inTransaction(Draft message) {
     if (message.property(TRANSACTION_ID) == null) {
       put(message, TRANSACTION_ID, message.property(Properties.ID));
     }
   }
 
-  /** Received messages. Those that are older than their senders wanted are acknowledged here. */
+  /**
+   * Converts received messages. Expired messages are acknowledged and left out.
+   */
   List<Message> received(List<Delivery> deliveries) {
     List<Message> messages = new ArrayList<>();
     for (Delivery delivery : deliveries) {
@@ -129,7 +135,9 @@ final class MessageMapping {
     return mapped;
   }
 
-  /** A message that the server asks about. */
+  /**
+   * Converts the message of a check-back.
+   */
   static EscrowMessage asked(Fetched message, QueueNames names) {
     return fromServer(message, names, Receipt.NOT_RECEIVED);
   }
@@ -168,7 +176,9 @@ final class MessageMapping {
     return mapped;
   }
 
-  /** Looked up once for each queue, and again when it has got new partitions. */
+  /**
+   * Returns the message's partition number. A queue's partitions are cached, and reloaded when a message comes from an unknown partition.
+   */
   private int partition(Fetched message) {
     String topic = message.topic();
     int number =
@@ -185,7 +195,9 @@ final class MessageMapping {
     message.put(name, value);
   }
 
-  /** 0 is what a message has without the property. */
+  /**
+   * Omits the property if the value is 0, which is the default.
+   */
   private static void put(Draft message, String name, long value) {
     if (value != 0) {
       message.put(name, Long.toString(value));

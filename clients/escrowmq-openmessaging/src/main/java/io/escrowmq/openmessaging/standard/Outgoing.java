@@ -3,10 +3,14 @@ package io.escrowmq.openmessaging.standard;
 import io.escrowmq.openmessaging.core.Draft;
 import io.escrowmq.openmessaging.core.Placement;
 
-/** A message as the server gets it, and the partition that it wants. */
+/**
+ * A message to be sent, with its partition selector.
+ */
 record Outgoing(Draft message, Placement placement) {
 
-  /** Whether it can be stored together with others. */
+  /**
+   * Whether the message can be sent in a batch.
+   */
   boolean fitsInBatch() {
     return placement.equals(Placement.ANYWHERE) && message.property(Draft.DELAY) == null;
   }

@@ -7,10 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Messages that are sent by one call.
- *
- * @param batches messages of one queue each, which are stored together or not at all
- * @param single messages that the server takes one by one
+ * The messages of one send call, grouped into requests.
+ * @param batches one atomic batch for each queue
+ * @param single messages that must be sent individually
  */
 record Parcel(List<List<Draft>> batches, List<Outgoing> single) {
 

@@ -7,10 +7,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A message that waits for its transaction, and its copies for other queues. The server asks about
- * each of them that it hears nothing about.
- *
- * @param held the message itself is the last one
+ * A half message and its routed copies. The server checks back on each one for which no decision arrives.
+ * @param held the copies, followed by the original message
  */
 record Prepared(String messageId, String transactionId, List<HeldMessage> held)
     implements TransactionalResult {
@@ -25,7 +23,9 @@ record Prepared(String messageId, String transactionId, List<HeldMessage> held)
     decide(HeldMessage::rollback);
   }
 
-  /** Goes on after a failure, so that as little as possible is left to questions. */
+  /**
+   * Continues after a failure, so that as few messages as possible are left to check-backs.
+   */
   private void decide(Consumer<HeldMessage> decision) {
     Errors.run(() -> DriverException.forEach(held, decision));
   }

@@ -6,14 +6,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues are topics of the server; those in a namespace begin with its name. An application writes
- * {@code orders} for a queue of the current namespace, or {@code shop://orders}.
- *
- * @param namespace the current one
+ * Maps queue names to topics. The topic of a queue in a namespace is prefixed with the namespace. An application writes {@code orders} for a queue in the current namespace, or {@code shop://orders}.
+ * @param namespace the current namespace
  */
 record QueueNames(String namespace) {
 
-  /** Of topics that are in no other one. */
+  /**
+   * The namespace of topics without a prefix.
+   */
   static final String DEFAULT = "default";
 
   private static final String SCHEME = "://";
@@ -25,17 +25,21 @@ record QueueNames(String namespace) {
     namespace = namespace.isEmpty() ? DEFAULT : valid(namespace);
   }
 
-  /** A namespace's name, if it can be one. */
+  /**
+   * Validates and returns a namespace name.
+   */
   static String valid(@Nullable String namespace) {
     if (namespace == null || !NAMESPACE.matcher(namespace).matches()) {
       throw new DriverException(
           Problem.BAD_REQUEST,
-          "\"" + namespace + "\" cannot be a namespace: it takes 1 to 60 letters, digits, - and _");
+          "\"" + namespace + "\" cannot be a namespace: a name has 1 to 60 letters, digits, - and _");
     }
     return namespace;
   }
 
-  /** The server's name of a queue. */
+  /**
+   * Returns the topic of a queue.
+   */
   String topic(@Nullable String queue) {
     String name = queue == null ? "" : queue;
     int end = name.indexOf(SCHEME);
@@ -45,13 +49,15 @@ record QueueNames(String namespace) {
     if (!TOPIC.matcher(topic).matches()) {
       throw new DriverException(
           Problem.BAD_REQUEST,
-          "\"%s\" cannot be a queue: it takes letters, digits, - and _, with its".formatted(name)
-              + " namespace at most 127");
+          "\"%s\" cannot be a queue: a name has only letters, digits, - and _, and with its".formatted(name)
+              + " namespace at most 127 characters");
     }
     return topic;
   }
 
-  /** How an application writes the queue of a topic. */
+  /**
+   * Returns the queue name that an application uses for a topic.
+   */
   String queue(String topic) {
     String space = namespaceOf(topic);
     String plain = plain(topic);
@@ -59,14 +65,16 @@ record QueueNames(String namespace) {
   }
 
   /**
-   * The namespace of a topic. Retry and dead-letter topics, {@code %DLQ%...}, are in the default.
+   * Returns the namespace of a topic. Retry and dead-letter topics ({@code %DLQ%...}) are in the default namespace.
    */
   static String namespaceOf(String topic) {
     int end = topic.indexOf(SEPARATOR);
     return end <= 0 ? DEFAULT : topic.substring(0, end);
   }
 
-  /** A topic's name without its namespace. */
+  /**
+   * Returns a topic's name without its namespace.
+   */
   static String plain(String topic) {
     return topic.substring(namespaceOf(topic).equals(DEFAULT) ? 0 : topic.indexOf(SEPARATOR) + 1);
   }

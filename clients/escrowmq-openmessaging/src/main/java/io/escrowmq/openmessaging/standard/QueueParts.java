@@ -6,12 +6,16 @@ import io.openmessaging.extension.QueueMetaData;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The partitions of a queue, and where they are. */
+/**
+ * The partitions of a queue and their hosts.
+ */
 record QueueParts(String queueName, List<Partition> partitions) implements QueueMetaData {
 
   private record Part(int partitionId, String partitonHost) implements Partition {}
 
-  /** As a name server tells it. */
+  /**
+   * Reads the partitions from a name server.
+   */
   static QueueParts of(String queue, String topic, Connection connection) {
     List<Partition> parts = new ArrayList<>();
     for (QueueName each : connection.partitions(topic)) {

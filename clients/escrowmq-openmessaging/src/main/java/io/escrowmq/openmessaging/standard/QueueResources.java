@@ -21,8 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Namespaces and queues, and the rules of queues. Connects for each call, because the API has no
- * way to close it. Thread-safe.
+ * Manages namespaces, queues, filters and routes. Opens a connection for each call, because the API has no way to close a resource manager. Thread-safe.
  */
 final class QueueResources implements ResourceManager {
 
@@ -66,7 +65,7 @@ final class QueueResources implements ResourceManager {
         throw new DriverException(
             Problem.BAD_REQUEST,
             namespace.equals(QueueNames.DEFAULT)
-                ? "the default namespace is always there"
+                ? "the default namespace cannot be deleted"
                 : "the namespace " + namespace + " has queues, delete them first: " + queues);
       }
       remove(connection, QueueRules.NAMESPACES, Set.of(namespace));
@@ -149,7 +148,7 @@ final class QueueResources implements ResourceManager {
       connection.brokers(topic).stream()
           .limit(1)
           .forEach(
-              broker -> connection.call("the filter of " + queue + " is wrong", broker, check));
+              broker -> connection.call("the filter of " + queue + " was not set", broker, check));
       put(connection, QueueRules.FILTERS, topic, condition);
     });
   }
@@ -196,7 +195,7 @@ final class QueueResources implements ResourceManager {
 
   private static Set<String> topics(Connection connection, int code) {
     return connection
-        .callNameServer("the queues are not known", new Request(code))
+        .callNameServer("the queues could not be listed", new Request(code))
         .json()
         .get("topicList")
         .items()
@@ -207,14 +206,14 @@ final class QueueResources implements ResourceManager {
 
   private static void put(Connection connection, String kind, String key, String value) {
     connection.callNameServer(
-        "the server did not keep " + key,
+        "the server did not store " + key,
         new Request(PUT_VALUE).with("namespace", kind).with("key", key).with("value", value));
   }
 
   private static void remove(Connection connection, String kind, Set<String> keys) {
     for (String key : keys) {
       connection.callNameServer(
-          "the server did not forget " + key,
+          "the server did not delete " + key,
           new Request(DELETE_VALUE).with("namespace", kind).with("key", key));
     }
   }

@@ -18,12 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Filters and routes that were set with the resource manager. The server keeps them as named
- * values; whoever sends or receives looks at them again every 5 s. Thread-safe.
+ * Caches the filters and routes set through the resource manager. The server stores them as key-value settings, which producers and consumers reload at most every 5 s. Thread-safe.
  */
 final class QueueRules {
 
-  /** Namespaces of the server's named values. */
+  /**
+   * The namespaces of the server's key-value settings.
+   */
   static final String FILTERS = "OPENMESSAGING_FILTERS";
 
   static final String ROUTES = "OPENMESSAGING_ROUTES";
@@ -44,21 +45,27 @@ final class QueueRules {
     this.connection = connection;
   }
 
-  /** Key of a route. */
+  /**
+   * Returns the key of a route.
+   */
   static String route(String source, String target) {
     return source + TO + target;
   }
 
-  /** Whether a route begins or ends at a topic. */
+  /**
+   * Whether the topic is the route's source or target.
+   */
   static boolean touches(String route, String topic) {
     return route.startsWith(topic + TO) || route.endsWith(TO + topic);
   }
 
-  /** The server's values of a namespace. */
+  /**
+   * Returns the server's key-value settings in a namespace.
+   */
   static Map<String, String> values(Connection connection, String namespace) {
     Frame answer =
         connection.callNameServer(
-            "the rules of queues are not known", new Request(VALUES).with("namespace", namespace));
+            "the queue rules could not be read", new Request(VALUES).with("namespace", namespace));
     Map<String, String> values = new HashMap<>();
     if (answer.code() == Codes.SUCCESS) {
       answer.json().get("table").members().forEach((key, value) -> values.put(key, value.text()));
@@ -66,13 +73,17 @@ final class QueueRules {
     return values;
   }
 
-  /** Which messages of a topic its consumers get. */
+  /**
+   * Returns the filter that applies to all consumers of a topic.
+   */
   synchronized Selection filter(String topic) {
     refresh();
     return Selection.sql(filters.getOrDefault(topic, ""));
   }
 
-  /** Topics that get a copy of each message to this one, directly or by way of others. */
+  /**
+   * Returns the topics that receive a copy of each message sent to this topic, directly or transitively.
+   */
   synchronized Set<String> targets(String topic) {
     refresh();
     Set<String> targets = new LinkedHashSet<>();
@@ -100,10 +111,9 @@ final class QueueRules {
       if (e.problem() == Problem.NOT_ALLOWED) {
         allowed = false;
         log.info(
-            "This user may not read filters and routes of queues, so they do not count here: give"
-                + " it the right Get on the cluster if there are any");
+            "This user may not read the filters and routes of queues, so they are not" + " applied. If any are defined, grant the user the permission Get on the cluster");
       } else {
-        log.debug("Filters and routes stay as they were", e);
+        log.debug("Could not reload filters and routes; keeping the previous ones", e);
       }
     }
     untilNanos = System.nanoTime() + AGE_NANOS;

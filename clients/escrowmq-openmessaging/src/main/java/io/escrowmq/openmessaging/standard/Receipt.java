@@ -9,13 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a message is acknowledged with.
- *
- * @param delivery null for messages that nobody received
+ * The receipt with which a message is acknowledged.
+ * @param delivery null if the message was not received by a consumer
  */
 record Receipt(@Nullable Delivery delivery) implements MessageReceipt {
 
-  /** Of messages that an application made. */
+  /**
+   * The receipt of messages that were not received by a consumer.
+   */
   static final Receipt NOT_RECEIVED = new Receipt(null);
 
   /** Acknowledges the messages of receipts. */
@@ -25,7 +26,7 @@ record Receipt(@Nullable Delivery delivery) implements MessageReceipt {
       if (!(each instanceof Receipt ours) || ours.delivery == null) {
         throw new DriverException(
             Problem.BAD_REQUEST,
-            "this is not the receipt of a received message: take getMessageReceipt() of one");
+            "this is not the receipt of a received message: pass getMessageReceipt() of a" + " received message");
       }
       deliveries.add(ours.delivery);
     }

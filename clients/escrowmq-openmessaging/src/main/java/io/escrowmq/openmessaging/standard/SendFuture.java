@@ -16,14 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of messages that are sent without waiting. Cancelling ends the waiting only: the
- * message may be stored. Thread-safe.
+ * The result of an asynchronous send. Cancelling only ends the wait: the message may still be stored. Thread-safe.
  */
 final class SendFuture<V> implements Future<V> {
 
   private static final Logger log = LoggerFactory.getLogger(SendFuture.class);
 
-  /** The codes of the standard for a time-out, and for a request that does not fit. */
+  /**
+   * The standard's status codes for a timeout and for a bad request.
+   */
   private static final int TIMED_OUT = 1410;
 
   private static final int BAD_REQUEST = 1400;
@@ -68,7 +69,7 @@ final class SendFuture<V> implements Future<V> {
       throw interrupted(e);
     } catch (TimeoutException e) {
       throw new OMSTimeOutException(
-          TIMED_OUT, "no answer within " + timeoutMs + " ms; the message is still under way", e);
+          TIMED_OUT, "no response within " + timeoutMs + " ms; the message is still in flight", e);
     } catch (ExecutionException | CancellationException e) {
       throw failure(e);
     }

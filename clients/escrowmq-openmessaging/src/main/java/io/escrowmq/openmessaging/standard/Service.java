@@ -13,33 +13,44 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a producer or a consumer, which may be started again. Thread-safe.
- *
- * @param <R> what there is while it runs
+ * The life cycle of a producer or consumer, which can be restarted. Thread-safe.
+ * @param <R> the resources that exist while the client runs
  */
 abstract class Service<R> implements ServiceLifecycle, Client {
 
   private volatile @Nullable R running;
   private volatile ServiceLifeState state = ServiceLifeState.INITIALIZED;
 
-  /** Connects. */
+  /**
+   * Connects and returns the resources of the running client.
+   */
   abstract R open();
 
-  /** Ends what is under way, and closes the connections. */
+  /**
+   * Finishes operations in progress and closes the connections.
+   */
   abstract void close(R ending);
 
-  /** The open connection. */
+  /**
+   * Returns the open connection.
+   */
   abstract Connection connection();
 
-  /** How queues are written here. */
+  /**
+   * Returns the mapping of queue names to topics.
+   */
   abstract QueueNames names();
 
-  /** What there is; null if this is not started. */
+  /**
+   * Returns the resources, or null if the client is not running.
+   */
   final @Nullable R now() {
     return running;
   }
 
-  /** The same for calls that need the server. */
+  /**
+   * Returns the resources, and fails if the client is not running.
+   */
   final R running() {
     R now = running;
     if (now == null) {
@@ -50,7 +61,9 @@ abstract class Service<R> implements ServiceLifecycle, Client {
     return now;
   }
 
-  /** Connects; does nothing if this was started before. */
+  /**
+   * Connects. Does nothing if the client is already started.
+   */
   @Override
   public final synchronized void start() {
     if (state == ServiceLifeState.STARTED) {
@@ -68,7 +81,9 @@ abstract class Service<R> implements ServiceLifecycle, Client {
     }
   }
 
-  /** Waits for what is under way; does nothing if this is not started. */
+  /**
+   * Waits for operations in progress, then disconnects. Does nothing if the client is not started.
+   */
   @Override
   public final synchronized void stop() {
     R ending = running;

@@ -1,7 +1,5 @@
 /**
- * The driver for OpenMessaging 1.0.0-alpha, the written standard: queues, messages with headers,
- * and transactions in two steps. Begin with {@link
- * io.escrowmq.openmessaging.standard.EscrowAccessPoint}.
+ * The driver for OpenMessaging 1.0.0-alpha, the version with a written specification: queues, messages with headers, and two-phase transactions. Start at {@link io.escrowmq.openmessaging.standard.EscrowAccessPoint}.
  */
 @NullMarked
 package io.escrowmq.openmessaging.standard;

@@ -59,7 +59,7 @@ final class FailuresIT {
       assertFails(start)
           .isInstanceOf(OMSRuntimeException.class)
           .hasMessageContaining("127.0.0.1:" + port)
-          .hasMessageContaining("Check that the server runs");
+          .hasMessageContaining("Check that the server is running");
     }
   }
 

@@ -22,7 +22,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.messaging.converter.MappingJackson2MessageConverter;
 
-/** Adds to {@link EscrowAutoConfiguration}, which has everything else, what it cannot have here. */
+/**
+ * Adds the beans that are specific to Spring Boot 3.5; {@link EscrowAutoConfiguration} provides all others.
+ */
 @AutoConfiguration(before = EscrowAutoConfiguration.class)
 public class Boot3AutoConfiguration {
 
@@ -34,7 +36,9 @@ public class Boot3AutoConfiguration {
     return new JsonPayloads(converter);
   }
 
-  /** The same for sagas. */
+  /**
+   * The Jackson 2 configuration for sagas.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Saga.class)
   static class WithSagas {
@@ -58,7 +62,9 @@ public class Boot3AutoConfiguration {
     }
   }
 
-  /** For applications with health. */
+  /**
+   * For applications with health indicators.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
   static class WithHealth {

@@ -1,4 +1,6 @@
-/** What Spring Boot 3.5 has elsewhere than Spring Boot 4: health, and Jackson 2. */
+/**
+ * The parts that differ between Spring Boot 3.5 and Spring Boot 4: health indicators and Jackson 2.
+ */
 @NullMarked
 package io.escrowmq.spring.boot3;
 

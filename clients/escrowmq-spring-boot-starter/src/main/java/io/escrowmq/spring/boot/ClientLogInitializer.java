@@ -11,8 +11,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * Has the official client, if the application brings it, log where the application does. Earlier
- * than any bean, which could load the client.
+ * Redirects the official client's log, if that client is present, to the application's logging system. Runs before any bean, because a bean could load the client.
  */
 final class ClientLogInitializer
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
@@ -20,7 +19,9 @@ final class ClientLogInitializer
   static final String CLIENT = "org.apache.rocketmq.client.ClientConfig";
   private static final String LOGGER = "org.apache.rocketmq";
 
-  /** The client's own. */
+  /**
+   * The client's own property for its log level.
+   */
   private static final String LEVEL = "rocketmq.log.level";
 
   @Override
@@ -34,7 +35,9 @@ final class ClientLogInitializer
     }
   }
 
-  /** It warns of what is as it should be: its own end, a topic to which nobody has sent yet. */
+  /**
+   * Defaults to ERROR, because the client warns about normal events, such as its own shutdown or a topic without messages.
+   */
   private static LogLevel level(String name) {
     return Arrays.stream(LogLevel.values())
         .filter(level -> level.name().equalsIgnoreCase(name))

@@ -61,12 +61,11 @@ import reactor.core.publisher.Hooks;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Template and listeners for every application that has the starter; each bean can be replaced.
- * Also for Spring Boot 3.5: what that lacks is only in nested classes, which it does not load.
+ * Auto-configures the template and the listeners; each bean can be replaced. Also used with Spring Boot 3.5: classes that this version lacks appear only in nested classes, which it does not load.
  */
 @AutoConfiguration(
-    // No more than is needed: whatever is named here comes earlier than it would, with all that has
-    // to come before it, and R2DBC's transaction manager then misses its database.
+    // Lists only what is needed: each class named here is configured earlier than usual, with all
+    // its predecessors, and R2DBC's transaction manager would then miss its database.
     afterName = {
       "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
       "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration"
@@ -171,7 +170,9 @@ public class EscrowAutoConfiguration {
         template::getObject);
   }
 
-  /** Beside them: they exist before settings can be read. */
+  /**
+   * Applies the defaults separately, because the listeners bean is created before settings can be read.
+   */
   @Bean
   SmartInitializingSingleton escrowListenerDefaults(
       ObjectProvider<EscrowListeners> listeners, EscrowListenerProperties properties) {
@@ -194,7 +195,9 @@ public class EscrowAutoConfiguration {
     return factory;
   }
 
-  /** As the server wants names: letters, digits and a few signs. */
+  /**
+   * Derives a group name that the server accepts: letters, digits and a few symbols.
+   */
   private static Optional<String> group(@Nullable String wanted, String application) {
     if (wanted != null && !wanted.isBlank()) {
       return Optional.of(wanted.strip());
@@ -204,14 +207,18 @@ public class EscrowAutoConfiguration {
         : Optional.of(application.replaceAll("[^A-Za-z0-9_%|-]", "-"));
   }
 
-  /** By it messages know whose transaction they are sent in. */
+  /**
+   * Lets a send determine which database its transaction belongs to.
+   */
   @Bean
   @ConditionalOnMissingBean
   static WatchedTransactions escrowWatchedTransactions() {
     return new WatchedTransactions();
   }
 
-  /** Not with Spring Boot 3.5, whose starter has its own. */
+  /**
+   * Not used with Spring Boot 3.5, whose starter has its own JSON configuration.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({JsonMapper.class, JacksonJsonMessageConverter.class})
   static class WithJackson3 {
@@ -224,7 +231,9 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /** The same for sagas. */
+  /**
+   * The Jackson 3 configuration for sagas.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({JsonMapper.class, JacksonJsonMessageConverter.class, Saga.class})
   static class SagasWithJackson3 {
@@ -248,7 +257,9 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /** Not for applications that have excluded that library. */
+  /**
+   * Skipped if the application excludes the saga library.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Saga.class)
   static class WithSagas {
@@ -267,7 +278,9 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /** Not for applications that have excluded that library either. */
+  /**
+   * Skipped if the application excludes the streams library.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Topology.class)
   @EnableConfigurationProperties(EscrowStreamsProperties.class)
@@ -295,7 +308,9 @@ public class EscrowAutoConfiguration {
   @ConditionalOnClass({Hooks.class, ContextRegistry.class})
   static class WithReactiveTransactions {
 
-    /** Looks when all beans are there: to be configured behind R2DBC would bring that forward. */
+    /**
+     * Checks once all beans exist, because ordering this configuration after R2DBC's would make that one run earlier.
+     */
     @Bean
     SmartInitializingSingleton escrowReactiveSends(ListableBeanFactory beans) {
       return () -> {
@@ -306,7 +321,9 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /** For applications with health; not with Spring Boot 3.5, as above. */
+  /**
+   * For applications with health indicators; not used with Spring Boot 3.5, whose starter has its own.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(HealthIndicator.class)
   static class WithHealth {
@@ -343,12 +360,16 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /** What an application with a database has besides. */
+  /**
+   * The additional beans of an application with a database.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnBean(DataSource.class)
   static class WithDatabase {
 
-    /** Behind Flyway and Liquibase, which want to be the first to make tables. */
+    /**
+     * Runs after Flyway and Liquibase, which expect to create the first tables.
+     */
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(DataSource.class)
@@ -359,7 +380,9 @@ public class EscrowAutoConfiguration {
       return database;
     }
 
-    /** Lazy: an application without listeners need not say which database they are for. */
+    /**
+     * Lazy, so that an application without listeners need not choose a database for them.
+     */
     @Bean
     @Lazy
     @ConditionalOnMissingBean
@@ -380,12 +403,16 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /** What an application without a {@code DataSource} has in place of that. */
+  /**
+   * The replacement beans for an application without a {@code DataSource}.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingBean(DataSource.class)
   static class WithoutDatabase {
 
-    /** Nothing if there is no database at all. Looks when listeners start: see above. */
+    /**
+     * Provides no bean, and warns if the application has only reactive transactions. The check is deferred until listeners start, when all beans exist.
+     */
     @Bean
     @Lazy
     @ConditionalOnMissingBean

@@ -6,17 +6,14 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What an application can set.
- *
- * @param servers Addresses of the servers' name server role, with commas between them.
- * @param group Names this application to the server: the same for all its instances, and for no
- *     other application. Default: spring.application.name.
- * @param transactions How messages become a part of a transaction.
- * @param user User of this application, if the servers ask who it is.
+ * The client settings of an application.
+ * @param servers Comma-separated addresses of the name servers.
+ * @param group Name that identifies this application to the server; all its instances, and no other application, use the same one. Default: spring.application.name.
+ * @param transactions How messages join a transaction.
+ * @param user User name of this application, if the servers require authentication.
  * @param secret The user's secret.
  * @param ssl How connections are encrypted.
- * @param createTables When the tables escrow_tx and escrow_inbox are created in the application's
- *     database.
+ * @param createTables When the tables escrow_tx and escrow_inbox are created in the application's database.
  */
 @ConfigurationProperties("escrowmq.client")
 public record EscrowClientProperties(
@@ -29,24 +26,28 @@ public record EscrowClientProperties(
     @DefaultValue("embedded") TableCreation createTables) {
 
   /**
-   * Encryption.
-   *
-   * @param bundle Name of the SSL bundle whose truststore knows the servers' certificates.
-   *     Connections are encrypted if it is there.
+   * The TLS settings.
+   * @param bundle Name of the SSL bundle whose truststore verifies the servers' certificates. Connections are encrypted if it is set.
    */
   public record Ssl(@Nullable String bundle) {}
 
   /** When tables are created. */
   public enum TableCreation {
-    /** In a database within the application, such as H2 in development. */
+    /**
+     * Only in an embedded database, such as H2 in development.
+     */
     EMBEDDED,
     /** In every database. */
     ALWAYS,
-    /** By somebody else: {@code Journal.ddl()} and {@code Inbox.ddl(product)} are the scripts. */
+    /**
+     * Never; {@code Journal.ddl()} and {@code Inbox.ddl(product)} return the scripts for creating the tables separately.
+     */
     NEVER
   }
 
-  /** Without the secret. */
+  /**
+   * Omits the secret.
+   */
   @Override
   public String toString() {
     return "escrowmq.client of " + servers;

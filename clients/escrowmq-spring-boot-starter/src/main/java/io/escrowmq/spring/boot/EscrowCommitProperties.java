@@ -5,10 +5,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What an application can set about commits.
- *
- * @param patience How long a transaction that commits waits, with its locks, for a server that does
- *     not answer. Then it rolls back.
+ * The commit settings of an application.
+ * @param patience How long a committing transaction waits, while holding its locks, for an unresponsive server before it rolls back.
  */
 @ConfigurationProperties("escrowmq.client.commit")
 public record EscrowCommitProperties(@DefaultValue("8s") Duration patience) {}

@@ -2,18 +2,26 @@ package io.escrowmq.spring.boot;
 
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 
-/** Where the servers are. A bean of this type outweighs the settings {@code escrowmq.client.*}. */
+/**
+ * The connection details of the servers. A bean of this type overrides the settings {@code escrowmq.client.*}.
+ */
 public interface EscrowConnectionDetails extends ConnectionDetails {
 
-  /** Addresses of the servers' name server role, with commas between them. */
+  /**
+   * Returns the comma-separated addresses of the name servers.
+   */
   String servers();
 
-  /** User of this application, or an empty text if the servers do not ask. */
+  /**
+   * Returns the user name of this application; empty if the servers do not require authentication.
+   */
   default String user() {
     return "";
   }
 
-  /** The user's secret, or an empty text. */
+  /**
+   * Returns the user's secret, or an empty string.
+   */
   default String secret() {
     return "";
   }

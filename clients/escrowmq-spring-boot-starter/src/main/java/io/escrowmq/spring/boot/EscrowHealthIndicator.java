@@ -8,7 +8,9 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
-/** Whether a server can be reached, and lets listeners receive; sends nothing. */
+/**
+ * Reports whether a server is reachable and lets the listeners receive. Sends no message.
+ */
 public final class EscrowHealthIndicator implements HealthIndicator {
 
   private final ServerAddress address;

@@ -9,15 +9,12 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What an application can set for all its listeners; what an annotation says outweighs it.
- *
- * @param concurrency How many calls of each listener there are at once.
- * @param attempts Deliveries before a message becomes a dead letter. Ordered listeners never give
- *     up by this. Default: 16.
- * @param backOff Pauses between deliveries, the last one for all later ones. Default: 10 s at
- *     first, later more.
- * @param notRetried Classes of exceptions after which a message is a dead letter at once.
- * @param autoStartup Whether listeners receive from the start.
+ * The defaults for all listeners of an application; annotation attributes override them.
+ * @param concurrency Number of concurrent calls per listener.
+ * @param attempts Number of deliveries before a message becomes a dead letter. Does not apply to ordered listeners. Default: 16.
+ * @param backOff Delays between deliveries; the last one applies to all later deliveries. Default: 10 s at first, then increasing.
+ * @param notRetried Exception classes that make a message a dead letter immediately.
+ * @param autoStartup Whether listeners start automatically.
  */
 @ConfigurationProperties("escrowmq.client.listener")
 public record EscrowListenerProperties(

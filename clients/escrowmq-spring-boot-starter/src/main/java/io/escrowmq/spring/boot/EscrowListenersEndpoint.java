@@ -9,7 +9,9 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
-/** Shows the application's listeners to operators, who can pause them. */
+/**
+ * An actuator endpoint that lists the application's listeners and lets operators pause them.
+ */
 @Endpoint(id = "escrowlisteners")
 public final class EscrowListenersEndpoint {
 
@@ -19,13 +21,17 @@ public final class EscrowListenersEndpoint {
     this.listeners = listeners;
   }
 
-  /** All of them. */
+  /**
+   * Returns all listeners.
+   */
   @ReadOperation
   public List<ListenerState> listeners() {
     return listeners.states();
   }
 
-  /** Has one receive no more in this process, or again. */
+  /**
+   * Pauses or resumes a listener in this process.
+   */
   @WriteOperation
   public List<ListenerState> change(@Selector String group, boolean paused) {
     try {

@@ -9,7 +9,9 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 
-/** Tells who asks over HTTP why something was refused, which Boot leaves out. */
+/**
+ * Includes the reason for a rejected request in the HTTP response, which Boot would omit.
+ */
 @EndpointWebExtension(endpoint = EscrowListenersEndpoint.class)
 public final class EscrowListenersWebExtension {
 
@@ -19,7 +21,9 @@ public final class EscrowListenersWebExtension {
     this.endpoint = endpoint;
   }
 
-  /** Has a listener receive no more in this process, or again. */
+  /**
+   * Pauses or resumes a listener in this process.
+   */
   @WriteOperation
   public WebEndpointResponse<Object> change(@Selector String group, boolean paused) {
     try {

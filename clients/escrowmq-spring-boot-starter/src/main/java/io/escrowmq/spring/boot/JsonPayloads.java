@@ -3,10 +3,7 @@ package io.escrowmq.spring.boot;
 import org.springframework.messaging.converter.MessageConverter;
 
 /**
- * Makes JSON of payloads, and reads it, with the mapper that the version of Spring Boot has. A type
- * of its own, because other libraries take every bean that is a {@link MessageConverter} for
- * theirs.
- *
- * @param converter does it
+ * Converts payloads to and from JSON, with the mapper of the Spring Boot version in use. This is a separate type because other libraries pick up every {@link MessageConverter} bean as their own.
+ * @param converter performs the conversion
  */
 public record JsonPayloads(MessageConverter converter) {}

@@ -4,7 +4,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Has Boot say what to add if a bean uses classes of the official client, and that is missing. */
+/**
+ * Reports which dependency to add if a bean uses classes of the official client and that client is missing.
+ */
 final class MissingClientAnalyzer extends AbstractFailureAnalyzer<NoClassDefFoundError> {
 
   @Override

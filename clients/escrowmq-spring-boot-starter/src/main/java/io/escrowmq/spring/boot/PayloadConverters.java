@@ -11,17 +11,18 @@ import org.springframework.messaging.converter.StringMessageConverter;
 import org.springframework.util.ClassUtils;
 
 /**
- * How payloads become bytes, and bytes payloads.
- *
- * @param own the application's, asked first
- * @param json for all that nothing else can do
+ * The converters between payloads and bytes.
+ * @param own the application's converters, which are consulted first
+ * @param json the fallback for all other payloads
  */
 record PayloadConverters(ObjectProvider<MessageConverter> own, ObjectProvider<JsonPayloads> json) {
 
   private static final String CLOUD_EVENTS =
       "io.cloudevents.spring.messaging.CloudEventMessageConverter";
 
-  /** Bytes and texts as they are, CloudEvents if the application knows them, all else as JSON. */
+  /**
+   * Returns the combined converter: bytes and strings unchanged, CloudEvents if that library is present, and everything else as JSON.
+   */
   CompositeMessageConverter all() {
     List<MessageConverter> all = new ArrayList<>(own.orderedStream().toList());
     if (ClassUtils.isPresent(CLOUD_EVENTS, getClass().getClassLoader())) {
@@ -33,7 +34,9 @@ record PayloadConverters(ObjectProvider<MessageConverter> own, ObjectProvider<Js
     return new CompositeMessageConverter(all);
   }
 
-  /** A class of its own, because most applications do not have the library. */
+  /**
+   * A separate class, because most applications do not have the library.
+   */
   private static final class CloudEvents {
 
     private CloudEvents() {}

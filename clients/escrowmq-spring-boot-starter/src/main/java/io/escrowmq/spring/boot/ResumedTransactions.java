@@ -12,13 +12,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 
 /**
- * Has an application answer for transactions that it left open when it died, and connects one that
- * sends while it starts, so that its first message need not wait for that. In a test nothing
- * connects before it is used.
+ * Resumes answering check-backs for transactions that the application left undecided when it crashed. It also connects a sending application during startup, so that the first message need not wait. In a test, nothing connects before its first use.
  */
 public final class ResumedTransactions {
 
-  /** What Boot's test framework adds to an application's environment. */
+  /**
+   * The property that Boot's test framework adds to the environment.
+   */
   private static final String TEST =
       "org.springframework.boot.test.context.SpringBootTestContextBootstrapper";
 
@@ -34,13 +34,17 @@ public final class ResumedTransactions {
     this.outbox = outbox;
   }
 
-  /** Looks when the application is ready, so that its start does not wait for it. */
+  /**
+   * Runs when the application is ready, so that startup does not wait for it.
+   */
   @EventListener(ApplicationReadyEvent.class)
   void resume() {
     outbox.ifAvailable(Outbox::resume);
   }
 
-  /** Begins when all beans are there, beside the rest of the start. */
+  /**
+   * Starts connecting in the background once all beans exist.
+   */
   void connect(ConfigurableApplicationContext application) {
     boolean tested = application.getEnvironment().containsProperty(TEST);
     if (!tested && application.containsBean(ARGUMENTS) && sends(application.getBeanFactory())) {
@@ -53,7 +57,9 @@ public final class ResumedTransactions {
     }
   }
 
-  /** Runners may send at once. A server or a database that is away holds up nothing for long. */
+  /**
+   * Waits briefly for the connection, because runners may send immediately. An unavailable server or database does not delay startup for long.
+   */
   @EventListener(ApplicationStartedEvent.class)
   void awaitConnection() throws InterruptedException {
     Thread thread = connecting;
@@ -62,7 +68,9 @@ public final class ResumedTransactions {
     }
   }
 
-  /** Whether a bean of the application has a template. */
+  /**
+   * Returns whether a bean of the application depends on a template.
+   */
   private static boolean sends(ConfigurableListableBeanFactory beans) {
     return Arrays.stream(beans.getBeanNamesForType(EscrowTemplate.class, true, false))
         .anyMatch(name -> beans.getDependentBeans(name).length > 0);

@@ -16,32 +16,33 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a server can be reached, and lets listeners receive. For the health indicators of all
- * versions of Spring Boot.
- *
- * @param up whether all is well
- * @param details what somebody should know
+ * Whether a server is reachable and lets the listeners receive. Used by the health indicators of all Spring Boot versions.
+ * @param up whether the application is healthy
+ * @param details the details for the health report
  */
 public record ServerHealth(boolean up, Map<String, Object> details) {
 
   private static final int CONNECT_MS = 1_000;
 
   /**
-   * Looks; sends nothing.
-   *
-   * @param listeners the application's, if it has any
+   * Checks the health without sending a message.
+   * @param listeners the application's listeners, if any
    */
   public static ServerHealth of(ServerAddress address, @Nullable EscrowListeners listeners) {
     return of(address, listeners, null);
   }
 
-  /** The same, also for the steps of sagas that the application serves. */
+  /**
+   * Checks the health, including the saga steps that the application serves.
+   */
   public static ServerHealth of(
       ServerAddress address, @Nullable EscrowListeners listeners, @Nullable SagaServices sagas) {
     return of(address, listeners, sagas, null);
   }
 
-  /** The same, also for the topologies that it runs. */
+  /**
+   * Checks the health, including the topologies that the application runs.
+   */
   public static ServerHealth of(
       ServerAddress address,
       @Nullable EscrowListeners listeners,
@@ -56,7 +57,7 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
     for (String server : address.servers().split(";", -1)) {
       Optional<String> failure = failure(server, address.tls());
       if (failure.isEmpty()) {
-        // A server that is there may refuse them.
+        // A reachable server may still reject these consumers.
         Map<String, List<String>> troubles = new LinkedHashMap<>();
         troubles.put("listeners", listeners == null ? List.of() : listeners.troubles());
         troubles.put("sagas", sagas == null ? List.of() : sagas.troubles());

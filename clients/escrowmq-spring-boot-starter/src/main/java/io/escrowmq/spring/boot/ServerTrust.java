@@ -21,17 +21,14 @@ import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.util.ClassUtils;
 
 /**
- * Has the client trust the certificates of an SSL bundle, and nobody else. They hold for the whole
- * process, and so for official clients that the application has besides.
+ * Makes the client trust only the certificates of an SSL bundle. The trust applies to the whole process, and so also to any official clients in the application.
  */
 final class ServerTrust {
 
   private static final int LINE = 64;
 
   /**
-   * Since 4.2 Netty compares host names if it is not told otherwise, and the official client does
-   * not tell it the name: no connection comes about. Other libraries on Netty ask for the
-   * comparison themselves, as they had to before.
+   * Since 4.2, Netty verifies host names by default, and the official client passes no host name, so no connection succeeds. Other Netty-based libraries request the verification explicitly, as earlier versions required.
    */
   private static final String HOST_NAMES =
       "io.netty.handler.ssl.defaultEndpointVerificationAlgorithm";
@@ -41,8 +38,7 @@ final class ServerTrust {
   private ServerTrust() {}
 
   /**
-   * Has the log say at the start which certificates have to be renewed. Nothing waits for it, and a
-   * server need not be there.
+   * Logs at startup which certificates must be renewed. Runs in the background, and tolerates an unavailable server.
    */
   static void look(ServerAddress address) {
     if (!address.tls()) {
@@ -61,7 +57,9 @@ final class ServerTrust {
     looking.start();
   }
 
-  /** To be called before the first connection. */
+  /**
+   * Call before the first connection.
+   */
   static void use(String name, SslBundle bundle) {
     SslStoreBundle stores = bundle.getStores();
     if (stores.getKeyStore() != null) {

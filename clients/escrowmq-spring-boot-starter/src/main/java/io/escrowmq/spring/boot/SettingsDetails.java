@@ -1,9 +1,8 @@
 package io.escrowmq.spring.boot;
 
 /**
- * Where the servers are by the application's settings.
- *
- * @param properties these
+ * The connection details from the application's settings.
+ * @param properties the settings
  */
 record SettingsDetails(EscrowClientProperties properties) implements EscrowConnectionDetails {
 

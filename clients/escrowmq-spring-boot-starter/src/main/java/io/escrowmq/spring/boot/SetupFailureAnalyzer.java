@@ -4,7 +4,9 @@ import io.escrowmq.spring.SetupException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Has Boot say what is wrong and what to do, in place of a stack trace. */
+/**
+ * Reports the problem and its remedy instead of a stack trace.
+ */
 final class SetupFailureAnalyzer extends AbstractFailureAnalyzer<SetupException> {
 
   @Override

@@ -4,7 +4,9 @@ import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.boot.EscrowClientProperties.TableCreation;
 import java.sql.SQLException;
 
-/** Creates the tables that messages need in the application's database, if that is wanted. */
+/**
+ * Creates the messaging tables in the application's database, if the settings ask for it.
+ */
 final class TableCreator {
 
   private TableCreator() {}

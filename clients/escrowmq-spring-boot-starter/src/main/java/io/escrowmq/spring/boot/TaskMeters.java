@@ -21,8 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gauges for each task that this process has; they go when the task does. Its counts are gauges
- * too: they come with the task, and a counter would report them anew after each move.
+ * Registers gauges for each task of this process, and removes them with the task. The counts are gauges too: they move with the task, and a counter would report them again after each reassignment.
  */
 final class TaskMeters implements MeterBinder, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskMeters.class);
@@ -42,8 +41,8 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
               SECONDS,
               "How long the last commit on the task's broker took",
               task -> task.commitTime().toMillis() / 1e3),
-          new Figure("events", null, "Events that the task has ever taken", Task::events),
-          new Figure("late", null, "Of these, those that no window took any more", Task::late),
+          new Figure("events", null, "Events that the task has processed in total", Task::events),
+          new Figure("late", null, "Of these, those that arrived too late for their window", Task::late),
           new Figure("failed", null, "Of these, those that were given up", Task::failed),
           new Figure(
               "parked", null, "1 while it is parked", task -> task.stop().isPresent() ? 1 : 0));
@@ -100,8 +99,9 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
                     .toList());
       }
     } catch (RuntimeException e) {
-      // The top of the thread. Old figures would look like those of tasks that keep up.
-      log.error("The meters of streams end", e);
+      // Top-level handler. The gauges are cleared, because stale values would look like tasks that
+      // keep up.
+      log.error("The meters of streams have stopped", e);
       tasks = Map.of();
       looks.shutdown();
     }

@@ -17,8 +17,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Settings with a typing error. Spring ignores them: with {@code server} for {@code servers} an
- * application would use the default address, and nobody would know why.
+ * Warns about misspelt settings. Spring ignores them, so with {@code server} instead of {@code servers} an application would silently use the default address.
  */
 final class UnknownSettings {
 
@@ -40,7 +39,9 @@ final class UnknownSettings {
 
   private UnknownSettings() {}
 
-  /** None in an application that has excluded that library. */
+  /**
+   * Returns no names if the application excludes the streams library.
+   */
   private static Stream<String> ofStreams() {
     return ClassUtils.isPresent(
             "io.escrowmq.streams.Topology", UnknownSettings.class.getClassLoader())
@@ -50,10 +51,12 @@ final class UnknownSettings {
 
   static void warn(Environment environment) {
     in(environment)
-        .forEach(name -> log.warn("{} is no setting of EscrowMQ, and has no effect", name));
+        .forEach(name -> log.warn("{} is not a setting of EscrowMQ, and has no effect", name));
   }
 
-  /** Looks at names only: values may have placeholders that nobody can resolve. */
+  /**
+   * Inspects only names, because values may contain unresolvable placeholders.
+   */
   static List<String> in(Environment environment) {
     return StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
         .filter(IterableConfigurationPropertySource.class::isInstance)
@@ -65,7 +68,9 @@ final class UnknownSettings {
         .toList();
   }
 
-  /** Variables of the system have dots for dashes, or nothing; lists have numbers. */
+  /**
+   * Environment variables replace dashes with dots or drop them, and list entries have indexes.
+   */
   private static String plain(String name) {
     return name.replaceAll("\\[.*|[.-]", "").toLowerCase(Locale.ROOT);
   }

@@ -1,4 +1,6 @@
-/** What an application gets by having the starter on its class path. */
+/**
+ * The Spring Boot auto-configuration that the starter provides.
+ */
 @NullMarked
 package io.escrowmq.spring.boot;
 

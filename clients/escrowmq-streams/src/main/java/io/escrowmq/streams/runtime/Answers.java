@@ -5,11 +5,15 @@ import io.escrowmq.stream.coordinator.StreamRefusal;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/** Where an instance's threads wait for brokers. */
+/**
+ * Waits for broker responses on an instance's threads, and classifies their failures.
+ */
 final class Answers {
   private Answers() {}
 
-  /** Waits for what ends by itself, and throws what it failed with. */
+  /**
+   * Waits for a request that has its own timeout, and rethrows its failure.
+   */
   static <T> T await(CompletionStage<T> answer) {
     try {
       return answer.toCompletableFuture().get();
@@ -23,7 +27,9 @@ final class Answers {
     }
   }
 
-  /** True if asking again would change nothing. */
+  /**
+   * Whether the failure is a rejection that a retry would not resolve.
+   */
   static boolean isRefusal(RuntimeException failure) {
     return failure instanceof StreamRefusal
         || (failure instanceof ClientException it
@@ -31,7 +37,9 @@ final class Answers {
                 || it.kind() == ClientException.Kind.CONFLICT));
   }
 
-  /** With the remedy. */
+  /**
+   * Describes the failure, including its remedy.
+   */
   static String describe(RuntimeException failure) {
     if (failure instanceof StreamRefusal refusal) {
       return refusal.getMessage() + ". " + refusal.remedy();

@@ -11,14 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commits of a lane that the broker has not confirmed. The first one is on its way, and each
- * other one is sent when the one before it is applied. For the lane's thread.
+ * The commits of a task runner that the broker has not confirmed. The first commit is in flight, and each later commit is sent when its predecessor has been applied. Used only by the task runner's thread.
  */
 final class CommitLine {
 
   /**
-   * With so many, the lane begins another cycle. Cycles of timers are short here and long at the
-   * broker, those of events the other way round: with only one, each side waits for the other.
+   * The task runner starts another batch with up to this many commits unconfirmed. Timer batches are quick here and slow at the broker, and event batches are the opposite; with only one commit, each side would wait for the other.
    */
   static final int MOST = 2;
 
@@ -41,12 +39,16 @@ final class CommitLine {
     return line.isEmpty();
   }
 
-  /** The broker has all that this cycle and earlier ones did. */
+  /**
+   * Returns the newest batch up to which the broker has stored everything.
+   */
   long committedCycle() {
     return committedCycle;
   }
 
-  /** How long the last one took. For any thread. */
+  /**
+   * Returns the duration of the last commit. Safe to call from any thread.
+   */
   Duration took() {
     return Duration.ofMillis(tookMs);
   }
@@ -58,24 +60,32 @@ final class CommitLine {
     }
   }
 
-  /** A cycle has ended, with or without a commit. */
+  /**
+   * Called when a batch has ended, with or without a commit.
+   */
   void ended(long cycle) {
     committedCycle = line.isEmpty() ? cycle : committedCycle;
   }
 
-  /** Forgets them all: nothing up to this cycle is sent any more. */
+  /**
+   * Discards all pending commits. Nothing up to the given batch is sent any more.
+   */
   void clear(long cycle) {
     line.clear();
     verdict = null;
     committedCycle = cycle;
   }
 
-  /** Takes the answer if it is there. False if the tasks are lost; throws what it failed with. */
+  /**
+   * Handles the response if it has arrived. Returns false if the tasks were lost, and rethrows a failure of the commit.
+   */
   boolean takeAnswer() {
     return verdict == null || !verdict.isDone() || awaitFirst();
   }
 
-  /** The same in the middle of a cycle, where a bad answer has to wait. */
+  /**
+   * Handles only a successful response. Used in the middle of a batch, where a failure cannot be handled yet.
+   */
   void takeGoodAnswer() {
     CompletableFuture<Commit.Verdict> answer = verdict;
     if (answer != null
@@ -86,7 +96,9 @@ final class CommitLine {
     }
   }
 
-  /** Waits until at most so many are left. False if the tasks are lost; throws as the first did. */
+  /**
+   * Waits until at most {@code left} commits are unconfirmed. Returns false if the tasks were lost, and rethrows the failure of a commit.
+   */
   boolean awaitAllBut(int left) {
     boolean kept = true;
     while (kept && line.size() > left) {

@@ -16,16 +16,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tasks of a lane do between two commits. An event that fails leaves nothing behind, and
- * the whole cycle can be taken back. For one thread.
+ * The work that a runner's tasks do between two commits. A failed event leaves no changes behind, and the whole batch can be rolled back. Not thread-safe.
  */
 final class Cycle {
-  /** One event and one timer fit into a commit whatever they do. */
+  /**
+   * The per-event limits, chosen so that one event and one timer always fit into a commit.
+   */
   static final int EVENT_CHANGES = 1_900;
 
   static final int EVENT_BYTES = StreamLimits.COMMIT_BYTES / 2 - (16 << 10);
 
-  /** For tasks that only tell their watermarks. */
+  /**
+   * Reserved for tasks that only report their watermarks.
+   */
   private static final int SPARE_CHANGES = 150;
 
   private static final int MOST_IN_MEMORY = 200_000;
@@ -33,13 +36,19 @@ final class Cycle {
 
   final long number;
 
-  /** True if it takes one event and one timer at most. */
+  /**
+   * True if the batch takes at most one event and one timer.
+   */
   final boolean single;
 
-  /** The broker's clock when it last answered. */
+  /**
+   * The broker's clock at its last response.
+   */
   long nowMs;
 
-  /** No watermark goes beyond it. */
+  /**
+   * No watermark advances beyond this time.
+   */
   final long latestMs;
 
   final StateChanges state;
@@ -53,11 +62,15 @@ final class Cycle {
   private int handedInMemory;
   private int changedTasks;
 
-  /** The cycle has to be done again, in another way. */
+  /**
+   * Signals that the batch must be rolled back and rerun with different parameters.
+   */
   static final class Again extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Whose events are to go through the queues; empty if the cycle was too large. */
+    /**
+     * The step whose events must go through the repartition queues, or empty if the batch was too large.
+     */
     final String step;
 
     Again(String step) {
@@ -66,7 +79,9 @@ final class Cycle {
     }
   }
 
-  /** Why an event cannot be worked on. */
+  /**
+   * The reason why an event cannot be processed.
+   */
   record Failure(String step, Throwable cause) {}
 
   Cycle(long number, boolean single, long nowMs, Lane.World world, Routing routing) {
@@ -96,7 +111,9 @@ final class Cycle {
     }
   }
 
-  /** Gives out what was handed to a step in memory. */
+  /**
+   * Removes and returns the events that were repartitioned to a step in memory.
+   */
   List<Handed> handedTo(String step) {
     List<Handed> events = Objects.requireNonNullElse(inMemory.remove(step), List.of());
     handedInMemory -= events.size();
@@ -104,10 +121,9 @@ final class Cycle {
   }
 
   /**
-   * Works on an event or a timer, up to three times.
-   *
-   * @param fresh makes the work for each try
-   * @return null if it is done
+   * Processes an event or a timer, with up to three attempts.
+   * @param fresh creates the context for each attempt
+   * @return null on success
    */
   @Nullable Failure attempt(Supplier<Work> fresh, Consumer<Work> steps) {
     Failure failure = null;
@@ -119,7 +135,8 @@ final class Cycle {
         keep(work);
         return null;
       } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
-        // Whatever the application's functions throw; languages without checked exceptions too.
+        // Catch anything that the application's functions throw, including checked exceptions from
+        // other JVM languages.
         state.undoEvent();
         outputs.undoEvent();
         ofEvent.clear();
@@ -152,7 +169,9 @@ final class Cycle {
     ofEvent.clear();
   }
 
-  /** The task has done something, and is in the commit. */
+  /**
+   * Marks the task as changed, so that it is included in the commit.
+   */
   void changed(Task task) {
     changedTasks += task.now.changed ? 0 : 1;
     task.now.changed = true;
@@ -161,10 +180,13 @@ final class Cycle {
     }
   }
 
-  /** How much of a commit it takes. */
+  /**
+   * Returns the fraction of a commit's capacity that the batch uses.
+   */
   double fill() {
     double changes = state.rows() + outputs.count() + Commit.CHANGES_PER_TASK * changedTasks;
-    // A large commit holds others up: it is only for what a long cycle can merge.
+    // A large commit delays other writes, so the extra capacity is only for changes that a long
+    // batch can merge.
     double unmerged = outputs.unmerged();
     double bytes = (double) (state.bytes() + outputs.bytes());
     return Math.max(
@@ -174,7 +196,9 @@ final class Cycle {
         Math.max(unmerged / StreamLimits.COMMIT_CHANGES, (double) handedInMemory / MOST_IN_MEMORY));
   }
 
-  /** Ends it; empty if nothing was done. */
+  /**
+   * Ends the batch and returns its commit, or empty if nothing changed.
+   */
   Optional<Commit> seal(Collection<Task> tasks) {
     Map<Task, List<Commit.Change>> changes = state.byTask();
     List<Commit.Task> changed = new ArrayList<>();

@@ -10,12 +10,18 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Makes the cycles of a lane out of what its tasks have at hand. For one thread. */
+/**
+ * Builds a task runner's commit batches from the events that its tasks have buffered. Not thread-safe.
+ */
 final class Cycles {
-  /** How often partitions tell watermarks for which other lanes wait, while events come. */
+  /**
+   * While events arrive, the interval at which partitions commit watermarks that other task runners wait for.
+   */
   private static final long TELL_MS = 1_000;
 
-  /** The same while only the clock moves them: each time is a write. */
+  /**
+   * The same interval while only the clock advances the watermarks. It is longer because each update is a write.
+   */
   private static final long TELL_IDLE_MS = 10_000;
 
   private final Lane.World world;
@@ -30,11 +36,10 @@ final class Cycles {
   private boolean holding;
 
   /**
-   * The tasks of the lane.
-   *
-   * @param sources the inputs of those that read topics
+   * The tasks of the task runner.
+   * @param sources the inputs of the tasks that read topics
    * @param queues the inputs of the partitions
-   * @param tellsTime true if partitions wait for the watermarks of partitions
+   * @param tellsTime whether partitions wait for the watermarks of other partitions
    */
   private record Share(
       List<Task> tasks,
@@ -71,17 +76,23 @@ final class Cycles {
     return tasks.stream().flatMap(it -> it.inputs.values().stream()).flatMap(List::stream).toList();
   }
 
-  /** Of the last one. */
+  /**
+   * Returns the number of the last batch.
+   */
   long number() {
     return number;
   }
 
-  /** True if the last cycle kept sources waiting. */
+  /**
+   * Whether the last batch paused the sources.
+   */
   boolean isHolding() {
     return holding;
   }
 
-  /** True if waiting would not make the next cycle larger. */
+  /**
+   * Whether enough events are buffered that waiting would not make the next batch larger.
+   */
   boolean isFull() {
     int events = 0;
     for (Input input : share.sources()) {
@@ -93,7 +104,9 @@ final class Cycles {
     return events >= Pace.MOST;
   }
 
-  /** Stores whose next timers have to be read. */
+  /**
+   * Returns the stores whose next timers must be loaded.
+   */
   List<StorePart> lackingTimers() {
     List<StorePart> parts = new ArrayList<>(0);
     for (Program.Step step : world.program().steps()) {
@@ -112,10 +125,9 @@ final class Cycles {
   }
 
   /**
-   * The next commit; memory is as it will be afterwards. Empty if there is nothing to do.
-   *
-   * @param newest of the lane's own broker
-   * @param refill adds to the inputs what has come meanwhile, and tells the news of that broker
+   * Builds the next commit, or returns empty if there is no work. The in-memory state already reflects the commit.
+   * @param newest the latest watermarks from the task runner's own broker
+   * @param refill adds newly fetched events to the inputs, and returns the latest watermarks from that broker
    */
   Optional<Commit> next(News newest, Supplier<News> refill, long committedCycle) {
     News home = newest;
@@ -175,9 +187,12 @@ final class Cycles {
     return commit;
   }
 
-  /** Takes some events through all steps; tells how many, with the timers. */
+  /**
+   * Runs some events through all steps. Returns the number of events and timers taken.
+   */
   private int round(Cycle cycle, News home) {
-    // Timers delete state: were they to fall behind the events, it would grow without end.
+    // Due timers take priority because they delete state, which would grow without bound if they
+    // fell behind the events.
     int taken = allow(!cycle.single && routing.hasDueTimers() ? 0 : pace.events());
     SourceRun sources = new SourceRun(world, cycle, routing, poisons);
     share.sources().forEach(sources::run);
@@ -197,7 +212,9 @@ final class Cycles {
     return taken + timers;
   }
 
-  /** What is on its way goes first, so that queues do not grow. Tells how many are allowed. */
+  /**
+   * Allots events to the inputs and returns the number allotted. Repartitioned events go first, so that their queues do not grow.
+   */
   private int allow(int events) {
     share.sources().forEach(it -> it.allowed = 0);
     share.queues().forEach(it -> it.allowed = 0);
@@ -227,7 +244,9 @@ final class Cycles {
     }
   }
 
-  /** Offsets have no gaps: messages are missing, and results would be wrong without them. */
+  /**
+   * Handles a gap in the offsets. Offsets are contiguous, so messages are missing and results would be wrong without them.
+   */
   private void gap(Input input) {
     Task task = input.source.task();
     String origin = "offset " + input.position() + " of " + input.source;
@@ -255,7 +274,9 @@ final class Cycles {
     }
   }
 
-  /** True unless all events between partitions go in memory. */
+  /**
+   * Returns true unless all events between partitions are passed in memory.
+   */
   private boolean isWaitedFor() {
     return world.program().handOvers().stream()
         .anyMatch(step ->

@@ -10,12 +10,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What a lane reads of one broker, with one request at a time. For the lane's thread. */
+/**
+ * Fetches a task runner's events from one broker, with one request at a time. Used only by the task runner's thread.
+ */
 final class Feed {
-  /** An idle lane hears so late of time that has passed, and of members that are gone. */
+  /**
+   * The maximum long-poll time. An idle task runner learns of elapsed time and departed members with this delay.
+   */
   static final int LONGEST_WAIT_MS = 250;
 
-  /** A backlog is asked for as soon as there is room, whatever request is on its way. */
+  /**
+   * A short wait while an input's buffer is full, so that its backlog is requested soon after there is room.
+   */
   private static final int WAIT_WHILE_FULL_MS = 50;
 
   private static final int PAUSE_MS = 200;
@@ -33,10 +39,9 @@ final class Feed {
   private String trouble = "";
 
   /**
-   * A request that is on its way.
-   *
-   * @param committedCycle the last one that was committed when it was sent
-   * @param backlog true if it brings many events, and so at once
+   * A request in flight.
+   * @param committedCycle the last batch that was committed when the request was sent
+   * @param backlog whether the request fetches a backlog, and will therefore return immediately
    */
   private record Asked(
       CompletableFuture<ReadEvents.Answer> answer,
@@ -50,7 +55,9 @@ final class Feed {
     this.withTasks = world.program().waitsForOthers();
   }
 
-  /** The lane has these tasks from now on; what was asked for others is forgotten. */
+  /**
+   * Sets the task runner's tasks, and discards any request made for the previous tasks.
+   */
   void serve(Collection<Task> tasks) {
     inputs =
         tasks.stream()
@@ -81,21 +88,24 @@ final class Feed {
     return revision;
   }
 
-  /** The broker has told this one in another answer, which is newer than any that was asked for. */
+  /**
+   * Records a revision from another response of the broker, which is newer than that of any request in flight.
+   */
   void revised(long told) {
     revision = told;
     asked = null;
   }
 
-  /** Why the last request failed; empty if it did not. */
+  /**
+   * Returns the reason why the last request failed, or an empty string if it succeeded.
+   */
   String trouble() {
     return trouble;
   }
 
   /**
-   * Takes the answer if it is there; false if that is a failure.
-   *
-   * @param hungry true to wait for one that brings a backlog
+   * Handles the response if it has arrived. Returns false if the request failed.
+   * @param hungry whether to wait for a request that fetches a backlog
    */
   boolean collect(boolean hungry) {
     Asked done = asked;
@@ -123,9 +133,8 @@ final class Feed {
   }
 
   /**
-   * Asks, unless a request is on its way.
-   *
-   * @param urgentWaitMs how long it may wait if the lane cannot go on without news
+   * Sends a request, unless a suitable request is in flight.
+   * @param urgentWaitMs the long-poll time if the task runner cannot continue without a response
    */
   void ask(int urgentWaitMs, long committedCycle) {
     int waitMs = newest == null ? 0 : isUrgent() ? urgentWaitMs : LONGEST_WAIT_MS;
@@ -153,7 +162,9 @@ final class Feed {
     return false;
   }
 
-  /** The table may be on any broker, whichever has the event. */
+  /**
+   * The table may be on any broker, regardless of which broker has the event.
+   */
   private static boolean waitsForTable(Input input) {
     Task task = input.source.task();
     return !task.isParked()
@@ -169,7 +180,9 @@ final class Feed {
     return events >= Pace.MOST;
   }
 
-  /** Most queues have nothing, so those that have share the room. */
+  /**
+   * Most queues are empty, so only the queues with a lag share the buffer space.
+   */
   private int bytesForEach() {
     int behind = 0;
     for (Input input : inputs) {

@@ -8,29 +8,41 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The events of one queue that are in memory, by their offsets. For one thread. */
+/**
+ * The fetched events of one queue, by offset. Not thread-safe.
+ */
 final class Fetched {
 
-  /** Of the objects around the events of one answer. */
+  /**
+   * The heap overhead of the objects around the events of one response.
+   */
   private static final int PACK_OVERHEAD_BYTES = 128;
 
-  /** By the offsets of their first events. */
+  /**
+   * Keyed by the offset of each pack's first event.
+   */
   private final NavigableMap<Long, PackedEvents> packs = new TreeMap<>();
 
   private long end;
   private long sizeBytes;
 
-  /** The one that was used last: the next event is mostly there. */
+  /**
+   * The most recently used pack, which usually contains the next event.
+   */
   private PackedEvents current = PackedEvents.NONE;
 
   private long currentFirst;
 
-  /** Without events; the first one will have this offset. */
+  /**
+   * Creates an empty buffer whose first event will have the given offset.
+   */
   Fetched(long from) {
     end = from;
   }
 
-  /** The offset behind the last one. */
+  /**
+   * Returns the offset after the last buffered event.
+   */
   long end() {
     return end;
   }

@@ -11,11 +11,10 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event on its way to the partition of its key.
- *
- * @param value null if it is still bytes
- * @param bytes null if it came in memory
- * @param arrivedMs by the clock of the broker that it was read from
+ * An event in transit to the partition of its key.
+ * @param value the value, or null if the event is still serialized
+ * @param bytes the serialized value, or null if the event was passed in memory
+ * @param arrivedMs the arrival time, by the clock of the broker from which the event was read
  */
 @SuppressWarnings("ArrayRecordComponent")
 record Handed(
@@ -27,10 +26,9 @@ record Handed(
     Origin origin) {
 
   /**
-   * What an event follows from.
-   *
-   * @param task that read the message, or had the timer
-   * @param number the message's offset, or when the timer was due
+   * The message or timer that caused an event.
+   * @param task the task that read the message or fired the timer
+   * @param number the message's offset, or the timer's due time
    */
   record Origin(TaskName task, String broker, long number) {
     @Override
@@ -51,7 +49,9 @@ record Handed(
     return bytes != null ? bytes : step.codec().encode(requireNonNull(value));
   }
 
-  /** As the body of a message in the step's queue; that has the time. */
+  /**
+   * Encodes the event as the body of a message in the step's queue. The message itself carries the event time.
+   */
   byte[] body(Program.HandOver step) {
     byte[] encoded = bytes(step);
     return new ByteWriter(encoded.length + key.bytes().length + 64)
@@ -71,7 +71,9 @@ record Handed(
     return new Handed(key, null, in.rest(), event.bornMs(), arrivedMs, origin);
   }
 
-  /** By this a dead letter finds its step, key and time again. */
+  /**
+   * Returns the route from which a resent dead letter recovers its step, key and event time.
+   */
   String route(Program.HandOver step) {
     return step.name() + ":" + timeMs + ":" + Base64.getUrlEncoder().encodeToString(key.bytes());
   }

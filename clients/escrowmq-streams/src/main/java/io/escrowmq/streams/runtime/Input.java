@@ -6,25 +6,33 @@ import io.escrowmq.stream.coordinator.TaskRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue that a task reads, with the events that are here and not yet worked on. For one thread.
+ * A queue that a task reads, with the fetched events that have not been processed yet. Not thread-safe.
  */
 final class Input {
-  /** In place of a number that the next answer will tell. */
+  /**
+   * A placeholder for a value that the next response will supply.
+   */
   private static final long UNKNOWN = Long.MAX_VALUE;
 
-  /** So many events are asked for at once, and so many bytes as the broker stores them. */
+  /**
+   * The maximum number of events per fetch, and their maximum stored size in bytes.
+   */
   private static final int PAGE = 8_192;
 
   private static final int PAGE_BYTES = 5 << 20;
 
   final Source source;
 
-  /** How many events the current round may take, and the cycle has taken. */
+  /**
+   * The number of events that the current round may take, and the number that the current batch has taken.
+   */
   int allowed;
 
   int taken;
 
-  /** True while its next event waits for a table. */
+  /**
+   * True while the next event waits for a table.
+   */
   boolean blocked;
 
   final Bounds bounds = new Bounds();
@@ -33,18 +41,21 @@ final class Input {
   private long position;
   private long committed;
 
-  /** What this lane, or a former owner of its tasks, put into the queue lies before this offset. */
+  /**
+   * All events that this task runner, or a former owner of its tasks, wrote to the queue lie before this offset.
+   */
   private long ownEnd = UNKNOWN;
 
   private long lastWrittenIn = -1;
 
   /**
-   * Which queue it is.
-   *
-   * @param name a topic, or the step that hands over
+   * Identifies the queue.
+   * @param name a topic, or a repartition step
    */
   record Source(Task task, String broker, String name) {
-    /** In the task's row. */
+    /**
+     * Returns the key of the queue's position in the task's row.
+     */
     String key() {
       return task.name().isPartition() ? TaskRow.input(name, broker) : TaskRow.SOURCE;
     }
@@ -59,25 +70,35 @@ final class Input {
     }
   }
 
-  /** What answers have said of the queue. */
+  /**
+   * The queue's state as reported by fetch responses.
+   */
   static final class Bounds {
     long first;
     long end;
 
-    /** By the broker's clock. */
+    /**
+     * The time of the last response, by the broker's clock.
+     */
     long answeredMs;
 
-    /** True if the queue lacks what follows the events that are here. */
+    /**
+     * True if the messages that follow the buffered events are missing from the queue.
+     */
     boolean gap;
 
-    /** The newest news whose end was read; what it says of other tasks counts. */
+    /**
+     * The newest watermarks whose end offset has been consumed, so that their values for other tasks apply.
+     */
     @Nullable News reached;
 
     private @Nullable News next;
     private long nextEnd;
     private @Nullable News newest;
 
-    /** Under load the newest end is never reached, so an older one is kept until it is. */
+    /**
+     * Under load the newest end offset is never reached, so an older end offset is kept as the target until it is reached.
+     */
     void readTo(long position) {
       if (newest != null && position >= end) {
         reached = newest;
@@ -97,7 +118,9 @@ final class Input {
     this.events = new Fetched(position);
   }
 
-  /** The offset of the next event. */
+  /**
+   * Returns the offset of the next event.
+   */
   long position() {
     return position + taken;
   }
@@ -110,17 +133,23 @@ final class Input {
     return (int) (events.end() - position());
   }
 
-  /** How many the broker is known to have beyond those that are here. */
+  /**
+   * Returns the number of events that the broker is known to have beyond the buffered events.
+   */
   long unfetched() {
     return Math.max(0, bounds.end - events.end());
   }
 
-  /** True if it has events that a cycle can take or has taken: it will soon have room. */
+  /**
+   * Whether the input has events that a batch can take or has taken, so that the buffer will soon have room.
+   */
   boolean isBusy() {
     return (available() > 0 || taken > 0) && !source.task().isParked();
   }
 
-  /** One of those that are not taken. */
+  /**
+   * Returns a buffered event that has not been taken, or null if there is none at that index.
+   */
   ReadEvents.@Nullable Event peek(int index) {
     return index < waiting() ? events.get(position() + index) : null;
   }
@@ -129,7 +158,9 @@ final class Input {
     return Math.max(0, bounds.end - committed);
   }
 
-  /** {@code mostBytes} is its share of the memory for events. */
+  /**
+   * {@code mostBytes} is this input's share of the memory for fetched events.
+   */
   boolean hasRoom(int mostBytes) {
     return waiting() <= 2 * PAGE
         && events.sizeBytes() < mostBytes
@@ -150,9 +181,8 @@ final class Input {
   }
 
   /**
-   * The answer to its last cursor.
-   *
-   * @param committedCycle the last one that was committed when that was sent
+   * Adds the response to this input's last cursor.
+   * @param committedCycle the last batch that was committed when the request was sent
    */
   void add(ReadEvents.Page page, News news, long committedCycle) {
     events.add(page.events());
@@ -167,7 +197,9 @@ final class Input {
     }
   }
 
-  /** True if an event may come in memory without overtaking one in the queue. */
+  /**
+   * Whether an event can be passed in memory without overtaking an event in the queue.
+   */
   boolean hasCaughtUp() {
     return position() >= ownEnd;
   }
@@ -176,13 +208,17 @@ final class Input {
     return (blocked || ownEnd == UNKNOWN) && !source.task().isParked();
   }
 
-  /** This lane has sent to the queue. */
+  /**
+   * Records that this task runner has written to the queue in the given batch.
+   */
   void writtenIn(long cycle) {
     ownEnd = UNKNOWN;
     lastWrittenIn = cycle;
   }
 
-  /** The lane has other tasks than before. */
+  /**
+   * Called when the task runner's set of tasks has changed.
+   */
   void forgetNews() {
     ownEnd = UNKNOWN;
     bounds.reached = null;
@@ -190,7 +226,9 @@ final class Input {
     bounds.newest = null;
   }
 
-  /** Goes on behind a gap. */
+  /**
+   * Continues after a gap in the offsets.
+   */
   void skipGap() {
     position = position < bounds.first ? bounds.first : bounds.end;
     events = new Fetched(position);
@@ -204,7 +242,9 @@ final class Input {
     bounds.next = null;
   }
 
-  /** The cycle stands. */
+  /**
+   * Discards the taken events, once the batch can no longer be rolled back.
+   */
   void dropTaken() {
     position += taken;
     taken = 0;

@@ -29,9 +29,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One instance of an application, without threads: who has it drives its lanes. Thread-safe. */
+/**
+ * One instance of a stream application. It has no threads; its owner drives the task runners. Thread-safe.
+ */
 public final class Instance {
-  /** A lane that is busy for longer hangs, and its lease is left to end. */
+  /**
+   * A task runner that is busy for longer than this is considered hung, and its lease is no longer renewed.
+   */
   private static final long LONGEST_STEP_MS = 300_000;
 
   private final Program program;
@@ -43,19 +47,22 @@ public final class Instance {
   private volatile @Nullable Layout layout;
 
   /**
-   * A task as it was last committed.
-   *
-   * @param lag events that wait for it, as far as it has heard
-   * @param commitTime of its lane's last commit
+   * The last committed status of a task.
+   * @param lag the number of events known to wait for the task
+   * @param commitTime the duration of the task runner's last commit
    */
   public record TaskStatus(String broker, TaskRow row, long lag, Duration commitTime) {}
 
-  /** A lane, for the one thread that drives it. */
+  /**
+   * The handle through which one thread drives a task runner.
+   */
   public static final class Worker {
     private final Semaphore news = new Semaphore(0);
     private final Lane lane;
 
-    /** When the step in hand began. */
+    /**
+     * The start time of the current step.
+     */
     private volatile long busySinceMs = Long.MAX_VALUE;
 
     private Worker(Function<Runnable, Lane.World> world) {
@@ -66,7 +73,9 @@ public final class Instance {
       return lane.world().home();
     }
 
-    /** Does what can be done now; false if it has to wait. May block. */
+    /**
+     * Does the work that is possible now. Returns false if the caller should wait. May block.
+     */
     public boolean step() {
       news.drainPermits();
       busySinceMs = lane.world().steadyMs().getAsLong();
@@ -77,17 +86,23 @@ public final class Instance {
       }
     }
 
-    /** Until an answer has come, or a moment has passed. */
+    /**
+     * Waits until a response arrives or a short time has passed.
+     */
     public void await() throws InterruptedException {
       boolean unused = news.tryAcquire(Feed.LONGEST_WAIT_MS / 2, TimeUnit.MILLISECONDS);
     }
 
-    /** For any thread. */
+    /**
+     * Wakes the waiting thread. Safe to call from any thread.
+     */
     public void wake() {
       news.release();
     }
 
-    /** Renews the lease. For any thread; does not block. A failure shows in the lane's requests. */
+    /**
+     * Renews the lease. Safe to call from any thread; does not block. A failure surfaces in the task runner's other requests.
+     */
     public void stay() {
       if (!hangs()) {
         lane.world().take(Take.Wish.STAY, List.of());
@@ -106,13 +121,17 @@ public final class Instance {
           : lane.trouble();
     }
 
-    /** Waits for its commits, and gives the tasks back. */
+    /**
+     * Waits for pending commits, then releases the tasks.
+     */
     public void leave() {
       lane.leave();
     }
   }
 
-  /** {@code doors} gives one for each name of a broker, as of now; it may block. */
+  /**
+   * {@code doors} supplies a connection for each currently known broker name, and may block.
+   */
   public Instance(
       Program program,
       Settings settings,
@@ -125,13 +144,12 @@ public final class Instance {
   }
 
   /**
-   * Makes the application known to the brokers that this instance has not met; blocks.
-   *
-   * @return the new lanes
+   * Registers the application with the brokers that this instance has not contacted yet. Blocks.
+   * @return the new task runners
    */
   public synchronized List<Worker> meet() {
     if (workers.stream().anyMatch(it -> it.lane.isReplaced())) {
-      return List.of(); // a new broker must not learn the old topology
+      return List.of(); // do not register an outdated topology with a new broker
     }
     Map<String, Door> met = new TreeMap<>();
     for (StreamRequests door : doors.get()) {
@@ -161,7 +179,9 @@ public final class Instance {
 
   private record Door(StreamRequests requests, Open.Answer answer) {}
 
-  /** The first broker decides between instances that start together. */
+  /**
+   * Determines the layout. The first broker arbitrates between instances that start at the same time.
+   */
   private Layout agree(Map<String, Door> met) {
     if (met.isEmpty()) {
       throw new IllegalStateException("no name server knows a broker yet");
@@ -180,7 +200,8 @@ public final class Instance {
                 + ", which has state of "
                 + program.application());
       }
-      // Asked again: another instance may have completed it since this one looked there.
+      // Query again, because another instance may have completed the layout since this broker was
+      // last queried.
       if (found.complete()
           && Answers.await(door.requests().open(new Open(program.application(), Optional.empty())))
               .layout()
@@ -218,16 +239,20 @@ public final class Instance {
     return new StreamRefusal(
         "broker %s does not have the state of application %s that the others expect there"
             .formatted(broker, program.application()),
-        "Restore its store; or begin anew on all brokers: ./mq streams reset "
+        "Restore the broker's store, or reset the application on all brokers: ./mq streams" + " reset "
             + program.application());
   }
 
-  /** True if asking again would change nothing. */
+  /**
+   * Whether the failure is a rejection that a retry would not resolve.
+   */
   public static boolean isRefusal(RuntimeException failure) {
     return Answers.isRefusal(failure);
   }
 
-  /** With the remedy. */
+  /**
+   * Describes the failure, including its remedy.
+   */
   public static String describe(RuntimeException failure) {
     return Answers.describe(failure);
   }
@@ -240,12 +265,16 @@ public final class Instance {
     return workers.stream().flatMap(it -> it.lane.status().stream()).toList();
   }
 
-  /** Why a lane does not get on. */
+  /**
+   * Returns the reason why a task runner is not making progress, if there is one.
+   */
   public Optional<String> trouble() {
     return workers.stream().map(Worker::trouble).filter(it -> !it.isEmpty()).findFirst();
   }
 
-  /** What is committed of a key; blocks. */
+  /**
+   * Returns the committed state of a key. Blocks.
+   */
   public KeyState read(Store store, Key key) {
     int partition = key.partition(layout().partitions());
     StoredState stored = stored(partition);
@@ -257,7 +286,9 @@ public final class Instance {
     return state;
   }
 
-  /** Shows what is committed of each key, while more is wanted; blocks. */
+  /**
+   * Passes the committed state of each key to the predicate until it returns false. Blocks.
+   */
   public void scan(Store store, int rowsAtOnce, Predicate<KeyState> wantsMore) {
     boolean more = true;
     for (int partition = 0; more && partition < layout().partitions(); partition++) {

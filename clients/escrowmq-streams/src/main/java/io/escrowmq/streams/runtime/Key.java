@@ -5,9 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A key as bytes. Immutable. */
+/**
+ * A serialized key. Immutable.
+ */
 public final class Key implements Comparable<Key> {
-  /** Most bytes of a key. */
+  /**
+   * The maximum size of a key, in bytes.
+   */
   public static final int MOST_BYTES = 512;
 
   private final byte[] bytes;
@@ -15,30 +19,35 @@ public final class Key implements Comparable<Key> {
   private @Nullable String text;
 
   /**
-   * Takes the array over.
-   *
-   * @throws IllegalArgumentException if it is empty or too long
+   * Takes ownership of the array.
+   * @throws IllegalArgumentException if the array is empty or too long
    */
   public Key(byte[] bytes) {
     if (bytes.length == 0 || bytes.length > MOST_BYTES) {
       throw new IllegalArgumentException(
-          "a key has 1 to " + MOST_BYTES + " bytes, not " + bytes.length);
+          "a key must have 1 to " + MOST_BYTES + " bytes, not " + bytes.length);
     }
     this.bytes = bytes;
     this.hash = Arrays.hashCode(bytes);
   }
 
-  /** Not to be changed. */
+  /**
+   * Returns the key's bytes, which must not be modified.
+   */
   public byte[] bytes() {
     return bytes;
   }
 
-  /** State is stored by this, so it must never change ({@code docs/formats/streams.md}). */
+  /**
+   * Returns the key's partition. State is stored by partition, so this function must never change ({@code docs/formats/streams.md}).
+   */
   public int partition(int partitions) {
     return (int) (((hash * 0x9E3779B9L) & 0xFFFFFFFFL) * partitions >>> Integer.SIZE);
   }
 
-  /** As the ordering key of a message; empty if it is no text that a property can carry. */
+  /**
+   * Returns the key as a message's ordering key, or an empty string if it is not text that a property can carry.
+   */
   public String text() {
     String known = text;
     if (known == null) {
@@ -50,7 +59,9 @@ public final class Key implements Comparable<Key> {
     return known;
   }
 
-  /** The same for all results of this key, and what a producer takes for its text. */
+  /**
+   * Returns the hash that selects the output queue. It is the same for all results of this key, and equals the hash that a producer computes for the key's text.
+   */
   int queue() {
     return text().isEmpty() ? hash : text().hashCode();
   }

@@ -8,34 +8,45 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store has of one key, as bytes: so no function can change it behind the back of a commit.
- * Steps read it here, and change it through {@link Work}. For one thread.
+ * The state of one key in a store. It is kept serialized, so that no function can modify it outside a commit. Steps read it here and modify it through {@link Work}. Not thread-safe.
  */
 public final class KeyState {
-  /** Roughly, of the objects around a key, and around a value. */
+  /**
+   * The approximate heap overhead per key and per value.
+   */
   private static final int KEY_OVERHEAD_BYTES = 176;
 
   private static final int VALUE_OVERHEAD_BYTES = 96;
 
   final Key key;
 
-  /** The number of the last cycle that changed it. */
+  /**
+   * The number of the last batch that changed this key.
+   */
   long changedIn = -1;
 
-  /** How the cycle in hand has changed it, if it has. */
+  /**
+   * The changes that the current batch has made to this key, if any.
+   */
   StateChanges.@Nullable Changed changed;
 
-  /** True if it was used since memory was last short. */
+  /**
+   * True if the key has been used since the last eviction pass.
+   */
   boolean used;
 
-  /** When its timer is due. */
+  /**
+   * The due time of the key's timer.
+   */
   long dueMs = Store.NEVER;
 
   private final @Nullable NavigableMap<Slot, byte[]> slots;
   private byte @Nullable [] only;
   private int sizeBytes;
 
-  /** Keeps the compiler from leaving out reads whose only purpose is the cache. */
+  /**
+   * Prevents the compiler from eliminating reads whose only purpose is to warm the CPU cache.
+   */
   @SuppressWarnings("UnusedVariable")
   private int looked;
 
@@ -53,23 +64,31 @@ public final class KeyState {
     return slots == null ? only : slots.get(slot);
   }
 
-  /** A view of the slots between two, both included. Not to be changed. */
+  /**
+   * Returns a view of the slots in a range, including both bounds. The view must not be modified.
+   */
   public NavigableMap<Slot, byte[]> between(Slot from, Slot to) {
     return requireNonNull(slots).subMap(from, true, to, true);
   }
 
-  /** A view of the slots of a group. Not to be changed. */
+  /**
+   * Returns a view of the slots of a group. The view must not be modified.
+   */
   public NavigableMap<Slot, byte[]> group(int group) {
     return between(Slot.before(group, Long.MIN_VALUE), Slot.behind(group, Long.MAX_VALUE));
   }
 
-  /** The first slot of a group. */
+  /**
+   * Returns the first slot of a group, or null if the group is empty.
+   */
   public @Nullable Slot first(int group) {
     Slot next = requireNonNull(slots).ceilingKey(Slot.before(group, Long.MIN_VALUE));
     return next != null && next.group() == group ? next : null;
   }
 
-  /** Reads what the next event will, so that it is in the processor's cache. */
+  /**
+   * Prefetches the data that the next event will read into the CPU cache.
+   */
   void lookAtValue() {
     Map.Entry<Slot, byte[]> last = slots == null ? null : slots.lastEntry();
     if (last != null) {
@@ -80,17 +99,23 @@ public final class KeyState {
     }
   }
 
-  /** The same for what the cycle knows of the key. */
+  /**
+   * Prefetches the current batch's change record for this key.
+   */
   void lookAtChanges() {
     looked += changed == null ? 0 : changed.look();
   }
 
-  /** What it takes of the heap. */
+  /**
+   * Returns the approximate heap size.
+   */
   int sizeBytes() {
     return sizeBytes;
   }
 
-  /** Tells what was there. */
+  /**
+   * Sets a slot and returns its previous value.
+   */
   byte @Nullable [] set(Slot slot, byte @Nullable [] value) {
     byte[] before = only;
     if (slots == null) {

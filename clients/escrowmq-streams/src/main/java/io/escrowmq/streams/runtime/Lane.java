@@ -28,9 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tasks that an instance has on one broker. It works on the next cycle while earlier ones are
- * being committed. Whenever a commit does not plainly succeed, it forgets all and takes its tasks
- * anew: the broker knows how they stand. For one thread.
+ * Runs the tasks that an instance owns on one broker. The runner builds the next batch while earlier batches are being committed. If a commit does not clearly succeed, the runner discards all local state and reacquires its tasks, because the broker has their authoritative state. Not thread-safe.
  */
 final class Lane {
   private static final Logger log = LoggerFactory.getLogger(Lane.class);
@@ -43,12 +41,16 @@ final class Lane {
   private final Cycles cycles;
   private final Map<TaskName, Task> tasks = new ConcurrentSkipListMap<>();
 
-  /** That of the lane's own broker first. */
+  /**
+   * The fetcher for the runner's own broker comes first.
+   */
   private final Map<String, Feed> feeds = new LinkedHashMap<>();
 
   private final CommitLine commits;
 
-  /** The broker's revision for which the tasks are right; empty if they have to be taken. */
+  /**
+   * The broker's assignment revision to which the tasks correspond, or empty if the tasks must be acquired.
+   */
   private OptionalLong revision = OptionalLong.empty();
 
   private long pausedUntilMs;
@@ -57,13 +59,12 @@ final class Lane {
   private volatile String trouble = "";
 
   /**
-   * What a lane works with.
-   *
-   * @param home its broker
-   * @param brokers all, by name; more may come
-   * @param limits of its broker
-   * @param steadyMs a clock that nobody sets
-   * @param wake tells the lane's thread that an answer is there
+   * The dependencies of a task runner.
+   * @param home the runner's own broker
+   * @param brokers all brokers by name; more may be added
+   * @param limits the limits of the runner's broker
+   * @param steadyMs a monotonic clock
+   * @param wake notifies the runner's thread that a response has arrived
    */
   record World(
       Program program,
@@ -118,22 +119,30 @@ final class Lane {
     return world;
   }
 
-  /** For any thread. */
+  /**
+   * Safe to call from any thread.
+   */
   List<Instance.TaskStatus> status() {
     return tasks.values().stream().map(it -> it.status(world.home(), commits.took())).toList();
   }
 
-  /** Why it does not get on; else empty. For any thread. */
+  /**
+   * Returns the reason why the runner is not making progress, or an empty string. Safe to call from any thread.
+   */
   String trouble() {
     return trouble;
   }
 
-  /** For any thread. */
+  /**
+   * Whether an instance with a different topology has taken over. Safe to call from any thread.
+   */
   boolean isReplaced() {
     return trouble.startsWith(REPLACED);
   }
 
-  /** Does what can be done now; false if it has to wait for an answer or for time. May block. */
+  /**
+   * Does the work that is possible now. Returns false if the runner must wait for a response or for time to pass. May block.
+   */
   boolean step() {
     if (world.steadyMs().getAsLong() < pausedUntilMs) {
       return false;
@@ -141,7 +150,8 @@ final class Lane {
     try {
       boolean worked = work();
       idleSteps = worked ? 0 : Math.min(idleSteps + 1, Feed.LONGEST_WAIT_MS);
-      // Without work there is no commit to show that all is well again.
+      // An idle runner has no commit that would show a recovery, so assume a recovery after some
+      // time without errors.
       if (world.steadyMs().getAsLong() - troubledMs > 2 * PAUSE_IF_REFUSED_MS) {
         recovered();
       }
@@ -150,7 +160,8 @@ final class Lane {
       fenced();
       return true;
     } catch (RuntimeException e) {
-      // The top of the lane: whatever went wrong, the broker has all that counts.
+      // The top of the runner's call stack. After any failure, the broker still has all committed
+      // state.
       forget();
       pausedUntilMs =
           world.steadyMs().getAsLong() + (Answers.isRefusal(e) ? PAUSE_IF_REFUSED_MS : PAUSE_MS);
@@ -191,7 +202,7 @@ final class Lane {
     Optional<Commit> commit = cycles.next(news, this::refill, commits.committedCycle());
     ask();
     commit.ifPresent(it -> commits.add(it, cycles.number()));
-    // Sources that are held wait for what earlier cycles have sent.
+    // Paused sources wait for the events that earlier batches have sent.
     int ofThisCycle = commit.isPresent() ? 1 : 0;
     settle(cycles.isHolding() ? ofThisCycle : CommitLine.MOST);
     commits.ended(cycles.number());
@@ -202,7 +213,9 @@ final class Lane {
     return requireNonNull(feeds.get(world.home()));
   }
 
-  /** Between two rounds of a cycle, which merges the more the longer it goes on. */
+  /**
+   * Fetches more events between two rounds of a batch. A longer batch merges more changes.
+   */
   private News refill() {
     commits.takeGoodAnswer();
     collect(!cycles.isFull());
@@ -214,7 +227,7 @@ final class Lane {
     for (Feed feed : feeds.values()) {
       if (!feed.collect(hungry && feed == home())) {
         complain(feed.trouble(), null);
-        // Perhaps the broker has started anew, or another topology has.
+        // The broker may have restarted, or another topology may have been started.
         revision = OptionalLong.empty();
       }
     }
@@ -224,7 +237,9 @@ final class Lane {
     feeds.values().forEach(feed -> feed.ask(Math.max(0, idleSteps - 2), commits.committedCycle()));
   }
 
-  /** Waits until at most so many commits are unconfirmed; false if all was forgotten. */
+  /**
+   * Waits until at most {@code left} commits are unconfirmed. Returns false if the tasks were lost and local state was discarded.
+   */
   private boolean settle(int left) {
     boolean kept = commits.awaitAllBut(left);
     if (!kept) {
@@ -251,10 +266,10 @@ final class Lane {
             world.take(Take.Wish.SHARE, tasks.values().stream().map(Task::held).toList()));
     if (answer.replaced()) {
       throw new StreamRefusal(
-          REPLACED, "Stop this instance; or start it again, to have its topology run.");
+          REPLACED, "Stop this instance, or restart it to make its topology the current one.");
     }
     for (TaskRow row : answer.tasks()) {
-      // Without its events, windows would close too early.
+      // Without that broker's events, windows would close too early.
       Optional<String> missing = Task.missingBroker(row, feeds.keySet());
       if (missing.isPresent()) {
         throw new IllegalStateException(
@@ -290,7 +305,7 @@ final class Lane {
 
   private void fenced() {
     log.info(
-        "{} has lost tasks on {} to another instance, and asks for its share",
+        "{} has lost tasks on {} to another instance, and requests its share again",
         world.program().application(),
         world.home());
     forget();
@@ -306,7 +321,7 @@ final class Lane {
   private void complain(String why, @Nullable Throwable cause) {
     if (trouble.isEmpty()) {
       log.warn(
-          "{} is held up on {}, and tries again: {}",
+          "{} cannot make progress on {} and will retry: {}",
           world.program().application(),
           world.home(),
           why,
@@ -318,12 +333,14 @@ final class Lane {
 
   private void recovered() {
     if (!trouble.isEmpty() && feeds.values().stream().allMatch(it -> it.trouble().isEmpty())) {
-      log.info("{} goes on, on {}", world.program().application(), world.home());
+      log.info("{} has resumed on {}", world.program().application(), world.home());
       trouble = "";
     }
   }
 
-  /** Waits for its commits, and gives the tasks back. */
+  /**
+   * Waits for pending commits, then releases the tasks.
+   */
   void leave() {
     try {
       settle(0);

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Brings the state of keys into a lane's memory, and keeps that within its limit. For one thread.
+ * Loads the state of keys into a task runner's memory, and keeps that memory within its limit. Not thread-safe.
  */
 final class Memory {
   private final Function<List<Take.Held>, StoredState> broker;
@@ -31,10 +31,8 @@ final class Memory {
   }
 
   /**
-   * Reads what is wanted; blocks. No commit that is on its way can have changed it, because such
-   * keys stay in memory.
-   *
-   * @param mayGiveUp true if the cycle can be done with fewer events, should memory not suffice
+   * Loads the requested keys. Blocks. No in-flight commit can have changed them, because keys with uncommitted changes stay in memory.
+   * @param mayGiveUp whether the batch can be rerun with fewer events if memory is insufficient
    */
   void load(boolean mayGiveUp) {
     if (wanted.isEmpty()) {
@@ -66,12 +64,16 @@ final class Memory {
     return broker.apply(parts.map(it -> it.task).distinct().map(Task::heldAsCommitted).toList());
   }
 
-  /** A cycle was given up. */
+  /**
+   * Called when a batch is rolled back.
+   */
   void wantNothing() {
     wanted.clear();
   }
 
-  /** Reads the next timers of these; only while nothing is uncommitted. Blocks. */
+  /**
+   * Loads the next timers of the given stores. Must be called only while nothing is uncommitted. Blocks.
+   */
   void loadTimers(List<StorePart> parts) {
     List<ReadState.Page> pages =
         stored(parts.stream())
@@ -81,7 +83,9 @@ final class Memory {
     }
   }
 
-  /** Between two cycles. */
+  /**
+   * Evicts keys if the limit is exceeded. Called between two batches.
+   */
   void shrink(List<Task> partitions, long committedCycle) {
     long usedBytes = 0;
     for (Task task : partitions) {

@@ -32,8 +32,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A broker for one application in a test: the same rules, with everything in memory and each answer
- * at once. Not thread-safe.
+ * An in-memory broker for testing one application. It applies the same rules as a real broker and responds immediately. Not thread-safe.
  */
 public final class MemoryBroker implements StreamRequests {
   private static final int MOST_BODY_BYTES = 4 << 20;
@@ -65,7 +64,9 @@ public final class MemoryBroker implements StreamRequests {
     topics.computeIfAbsent(topic, it -> Stream.generate(Queue::new).limit(queues).toList());
   }
 
-  /** {@code queue} is any number, which is the same for the same queue. */
+  /**
+   * {@code queue} may be any number; equal numbers select the same queue.
+   */
   public void append(String topic, int queue, String key, long bornMs, byte[] body) {
     queue(topic, queue).events.add(new ReadEvents.Event(bornMs, clock.millis(), 0, key, "", body));
   }
@@ -75,12 +76,16 @@ public final class MemoryBroker implements StreamRequests {
     return queues.get(Math.abs(number % queues.size()));
   }
 
-  /** As the retention does. */
+  /**
+   * Deletes all messages of a topic, as retention would.
+   */
   public void deleteMessages(String topic) {
     requireNonNull(topics.get(topic), topic).forEach(it -> it.first = it.events.size());
   }
 
-  /** All that was sent to a topic, in its order. */
+  /**
+   * Returns all messages that were sent to a topic, in order.
+   */
   public List<Commit.Output> results(String topic) {
     return results.getOrDefault(topic, List.of());
   }
@@ -93,19 +98,25 @@ public final class MemoryBroker implements StreamRequests {
     return tasks.values();
   }
 
-  /** As it is counted from the rows themselves. */
+  /**
+   * Returns the state size, computed from the rows themselves.
+   */
   public StateSize size() {
     return new StateSize(
         state.size(),
         state.entrySet().stream().mapToLong(it -> it.getKey().length + it.getValue().length).sum());
   }
 
-  /** As when a member's connection closes. */
+  /**
+   * Removes a member, as if its connection had closed.
+   */
   public void lose(String member) {
     assignment.leave(member);
   }
 
-  /** As if its task had moved meanwhile. */
+  /**
+   * Fences the next commit, as if its task had moved in the meantime.
+   */
   public void refuseNextCommit() {
     refusesCommit = true;
   }

@@ -8,20 +8,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What one answer of a broker says about time: how far its tasks had committed. For one thread.
- *
- * <p>A source that has read its queue to the end, and has been silent for long enough, holds nobody
- * back: its watermark is the broker's clock.
+ * The watermarks from one fetch response of a broker, which show how far the broker's tasks had committed. Not thread-safe. <p>A source that has read its queue to the end and has been idle long enough does not hold back other tasks: its watermark is the broker's clock.
  */
 final class News {
-  /** Of no task at all. */
+  /**
+   * The watermark when there is no task.
+   */
   static final long UNLIMITED = Long.MAX_VALUE;
 
   private final long nowMs;
   private final long silentSinceMs;
   private final long idleTimeMs;
 
-  /** What is later by both clocks was written down while one of them was wrong. */
+  /**
+   * A time after this one is in the future by both clocks, so it was recorded while one of them was wrong.
+   */
   private final long futureMs;
 
   private final Map<TaskName, ReadEvents.Standing> tasks = new HashMap<>();
@@ -30,12 +31,13 @@ final class News {
 
   /**
    * The lowest watermark.
-   *
-   * @param ofOthers without the tasks of this lane
+   * @param ofOthers the lowest watermark excluding the tasks of this task runner
    */
   record Lowest(long ofAll, long ofOthers) {}
 
-  /** {@code own} are the tasks of this lane, if the answer is of their broker. */
+  /**
+   * {@code own} contains this task runner's tasks if the response is from their broker.
+   */
   News(ReadEvents.Answer answer, Set<TaskName> own, Settings settings) {
     this.nowMs = answer.nowMs();
     long idleSinceMs = nowMs - settings.idleAfter().toMillis();
@@ -75,7 +77,9 @@ final class News {
     return new Lowest(ofAll, ofOthers);
   }
 
-  /** The time that a task of this broker has reached, if it stands like this. */
+  /**
+   * Returns the event time that a task of this broker has reached, given its watermark, position and last activity.
+   */
   long timeOf(
       Program.Upstream upstream, TaskName name, long watermark, long position, long activeMs) {
     ReadEvents.Standing told = name.isPartition() ? null : tasks.get(name);

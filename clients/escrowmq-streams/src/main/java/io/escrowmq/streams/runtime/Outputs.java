@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of a cycle. Those of the current event stay apart until it is done. For one thread.
+ * Buffers the output messages of a batch. The current event's messages are kept separate until the event succeeds. Not thread-safe.
  */
 final class Outputs {
   private final int mostBodyBytes;
@@ -22,17 +22,23 @@ final class Outputs {
   private long bytes;
   private long eventBytes;
 
-  /** A row of a table in a topic. */
+  /**
+   * Identifies a table row in an output topic.
+   */
   record Latest(String topic, Store table, Key key, Object window) {}
 
-  /** Either a whole message, or the newest value of a row. */
+  /**
+   * Either a complete message, or the newest value of a table row.
+   */
   static final class Entry {
     private final Commit.@Nullable Output whole;
     private final @Nullable Latest row;
     private long timeMs;
     private byte[] body;
 
-    /** Of the row's key, if the cycle has changed it. */
+    /**
+     * The change record of the row's key, if the batch has changed that key.
+     */
     private StateChanges.@Nullable Changed key;
 
     private Entry(Commit.@Nullable Output whole, @Nullable Latest row, long timeMs, byte[] body) {
@@ -43,13 +49,15 @@ final class Outputs {
     }
 
     /**
-     * See {@link KeyState#lookAtChanges}; asking for its type is the cheapest look at the window.
+     * See {@link KeyState#lookAtChanges}. A type check is the cheapest way to touch the window.
      */
     int look() {
       return body.length + (row != null && row.window() instanceof String ? 1 : 0);
     }
 
-    /** With room for the ordering key. */
+    /**
+     * Includes space for the ordering key.
+     */
     private int sizeBytes() {
       return StreamLimits.MESSAGE_BYTES
           + body.length
@@ -86,14 +94,16 @@ final class Outputs {
   private void add(Entry entry) {
     if (entry.body.length > mostBodyBytes) {
       throw new IllegalArgumentException(
-          "a message would have %s bytes, and the broker takes %s"
+          "a message would have %s bytes, and the broker accepts at most %s"
               .formatted(entry.body.length, mostBodyBytes));
     }
     ofEvent.add(entry);
     eventBytes += entry.sizeBytes();
   }
 
-  /** {@code sizeBytes} is that of the message that the broker makes of it. */
+  /**
+   * {@code sizeBytes} is the size of the message that the broker builds from the dead letter.
+   */
   void add(Commit.Letter letter, int sizeBytes) {
     letters.add(letter);
     bytes += sizeBytes;
@@ -103,7 +113,9 @@ final class Outputs {
     return kept.size() + letters.size();
   }
 
-  /** Those that no later event can replace. */
+  /**
+   * Returns the number of messages that no later event can replace.
+   */
   int unmerged() {
     return count() - latest.size();
   }
@@ -136,7 +148,9 @@ final class Outputs {
     undoEvent();
   }
 
-  /** The entry that the row has; if it has none, it gets this one. */
+  /**
+   * Returns the row's existing entry. If there is none, registers the given entry and returns null.
+   */
   private @Nullable Entry earlier(Latest row, Entry entry) {
     StateChanges.Changed key = entry.key;
     if (key != null && key.sent != null && row.equals(key.sent.row)) {
@@ -155,7 +169,7 @@ final class Outputs {
   }
 
   List<Commit.Output> messages() {
-    // Times are slow to print, and most rows share their window.
+    // Formatting times is slow, and most rows share their window.
     Map<Object, String> printed = new HashMap<>();
     return kept.stream().map(it -> it.output(printed)).toList();
   }

@@ -3,27 +3,33 @@ package io.escrowmq.streams.runtime;
 import java.util.List;
 
 /**
- * How many events a round of a cycle takes through all steps. Nobody knows beforehand how much they
- * will write, so it goes by the last round, and a cycle that turns out too large is done again with
- * fewer. For one thread.
+ * Decides how many events each round of a batch runs through all steps. The size of their output is unknown in advance, so the count is derived from the previous round, and a batch that turns out too large is rerun with fewer events. Not thread-safe.
  */
 final class Pace {
-  /** With fewer, events go one by one, and through the queues: then every commit fits. */
+  /**
+   * Below this count, events are processed one at a time and through the queues, so that every commit fits.
+   */
   private static final int FEWEST = 8;
 
-  /** Few enough for what they become to be garbage before the collector has to move it. */
+  /**
+   * Small enough that the objects created for the events become garbage before the collector has to copy them.
+   */
   static final int MOST = 2_048;
 
   private static final int GROWTH = 4;
   private static final double WANTED_FILL = 0.15;
   private static final double WANTED_MS = 100;
 
-  /** A cycle has no further round beyond these. */
+  /**
+   * A batch starts no further round beyond this fill or the following duration.
+   */
   private static final double FULL = 0.75;
 
   private static final long LONGEST_MS = 500;
 
-  /** The same for the first cycle of new tasks, whose readers have waited since the last owner. */
+  /**
+   * The duration limit for the first batch of newly assigned tasks, whose consumers have been waiting since the previous owner stopped.
+   */
   private static final long FIRST_MS = 8;
 
   private long longestMs = FIRST_MS;
@@ -39,9 +45,8 @@ final class Pace {
   }
 
   /**
-   * A round has ended.
-   *
-   * @param fill how much of a commit it took, 0 to 1
+   * Called when a round has ended.
+   * @param fill the fraction of a commit that the round used, from 0 to 1
    */
   void done(int taken, double fill, long tookMs) {
     if (isSingle()) {
@@ -58,23 +63,31 @@ final class Pace {
     return fill < FULL && tookMs < longestMs;
   }
 
-  /** The lane has other tasks. */
+  /**
+   * Called when the task runner's set of tasks has changed.
+   */
   void beginSlowly() {
     longestMs = FIRST_MS;
   }
 
-  /** A cycle has ended with a commit. */
+  /**
+   * Called when a batch has ended with a commit.
+   */
   void committed() {
     longestMs = Math.min(LONGEST_MS, GROWTH * longestMs);
   }
 
-  /** A cycle was too large. */
+  /**
+   * Called when a batch was too large.
+   */
   void overflowed() {
     singlesLeft = events == FEWEST ? FEWEST : 0;
     events = Math.max(FEWEST, events / 4);
   }
 
-  /** Shares events out evenly, beginning with one of the inputs; tells how many are left. */
+  /**
+   * Distributes events evenly over the inputs, starting at a rotating input. Returns the number left over.
+   */
   static int allow(List<Input> inputs, int events, long turn) {
     int left = events;
     int wanting = (int) inputs.stream().filter(Pace::wants).count();

@@ -10,8 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a cycle in which partitions take the events of one step, or do what is due in one
- * store. It first reads, in one request, the state that it lacks. For one thread.
+ * The part of a batch in which partitions process the events of one step, or fire the due timers of one store. Missing state is first loaded in bulk. Not thread-safe.
  */
 record PartitionRun(
     Lane.World world,
@@ -21,7 +20,9 @@ record PartitionRun(
     Memory memory,
     List<Task> partitions) {
 
-  /** So many events have their state in the cache together. */
+  /**
+   * The number of events whose state is prefetched into the CPU cache together.
+   */
   private static final int LOOKED_AHEAD = 128;
 
   private record Arrived(Task task, @Nullable Input input, Handed event) {}
@@ -53,9 +54,7 @@ record PartitionRun(
   }
 
   /**
-   * Brings the state of the events into the processor's cache. Each event alone would wait for the
-   * memory ten times over; in these short loops the waits overlap. In {@code ./mq bench streams}
-   * this saves a third of the time that partitions take.
+   * Prefetches the events' state into the CPU cache. On its own, each event would stall on about ten memory accesses; in these short loops the stalls overlap. In {@code ./mq bench streams} this saves a third of the time that partitions take.
    */
   private static void lookAhead(Store store, List<Arrived> events) {
     @Nullable KeyState[] states = new KeyState[events.size()];
@@ -137,7 +136,7 @@ record PartitionRun(
         input.taken++;
       }
     } else if (input == null) {
-      throw new Cycle.Again(step.name()); // it needs a place in a queue, where it can wait
+      throw new Cycle.Again(step.name()); // the event needs a place in a queue, where it can wait
     } else if (failure != null) {
       poisons.park(task, event.origin().toString(), failure);
     }
@@ -152,7 +151,8 @@ record PartitionRun(
               new Commit.Letter(
                   event.origin().task(), event.origin().number(), event.route(step), body, cause));
     } catch (RuntimeException unwritable) {
-      // On its way through the queue it fails for this reason, in the task that made it.
+      // When the event is sent through the queue, it fails for this same reason in the task that
+      // produced it.
       throw new Cycle.Again(step.name());
     }
   }
@@ -170,7 +170,9 @@ record PartitionRun(
     }
   }
 
-  /** Tells how many timers it has taken, of at most so many. */
+  /**
+   * Fires at most {@code most} timers, and returns the number fired.
+   */
   int run(Program.Timed step, int most) {
 
     int wanted = 0;

@@ -10,18 +10,24 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is done about an event or a timer that has failed three times. For one thread. */
+/**
+ * Handles an event or a timer that has failed three times. Not thread-safe.
+ */
 final class Poisons {
   private static final Logger log = LoggerFactory.getLogger(Poisons.class);
   private static final int LONGEST_CAUSE = 1_000;
 
-  /** What the broker adds to a dead letter, at most. */
+  /**
+   * The maximum size that the broker adds to a dead letter.
+   */
   private static final int LETTER_OVERHEAD_BYTES = 34 << 10;
 
   private final Settings settings;
   private final String application;
 
-  /** One line for each step, and then only counts. */
+  /**
+   * The steps for which a failure has been logged. Further failures are only counted.
+   */
   private final Set<String> told = new HashSet<>();
 
   Poisons(Settings settings, String application) {
@@ -30,11 +36,10 @@ final class Poisons {
   }
 
   /**
-   * Gives an event up if that is wanted.
-   *
-   * @param letter makes its dead letter of the cause; empty if it can have none
-   * @param bodyBytes of that letter, if it is a copy
-   * @return false if its task has to be parked
+   * Skips an event or turns it into a dead letter, if the settings or an operator's skip request allow it.
+   * @param letter builds the dead letter from the cause; returns empty if the event cannot have one
+   * @param bodyBytes the size of the dead letter's body, if it is a copy of a stored message
+   * @return false if the task must be parked
    */
   boolean giveUp(
       Cycle cycle,
@@ -84,7 +89,9 @@ final class Poisons {
         failure.cause());
   }
 
-  /** In one line, with its causes and where it was thrown. */
+  /**
+   * Describes the failure in one line, with its cause and the place where it was thrown.
+   */
   private static String describe(Throwable failure) {
     StringBuilder text = new StringBuilder(failure.toString());
     if (failure.getCause() != null) {

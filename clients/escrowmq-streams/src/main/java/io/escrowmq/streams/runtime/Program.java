@@ -5,11 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A topology as it is run. It has no state, so that instances and threads share it.
- *
- * @param sources by topic
- * @param steps each behind all that send to it
- * @param watermarks the names of all that a task keeps; the first is that of a source
+ * The executable form of a topology. It is stateless, so instances and threads can share it.
+ * @param sources the sources by topic
+ * @param steps the steps, each after all steps that send to it
+ * @param watermarks the names of all watermarks that a task keeps; the first is the source watermark
  */
 public record Program(
     String application,
@@ -18,34 +17,38 @@ public record Program(
     List<Step> steps,
     List<String> watermarks) {
 
-  /** Takes values, and says what follows from them to the work in hand. */
+  /**
+   * Receives values, and records their effects in the current processing context.
+   */
   @FunctionalInterface
   public interface Sink<V> {
     void accept(V value, Work work);
   }
 
   /**
-   * Where the messages of a topic go.
-   *
-   * @param timedAtOnce true unless a later step finds the time of its events
+   * The destination of a topic's messages.
+   * @param timedAtOnce true unless a later step assigns the event time
    */
   public record Source(Sink<byte[]> sink, boolean isTable, boolean timedAtOnce) {}
 
-  /** What a partition does in a cycle. */
+  /**
+   * A step that partitions run in each batch.
+   */
   public sealed interface Step {
     String name();
   }
 
   /**
-   * Something that a watermark waits for.
-   *
-   * @param topic whose tasks have it; empty for the partitions
-   * @param watermark its name there
-   * @param delayMs how far results may lie behind it
+   * An upstream watermark that another watermark waits for.
+   * @param topic the topic whose tasks have the watermark; empty for the partitions
+   * @param watermark the watermark's name in those tasks
+   * @param delayMs the maximum time by which results may lag that watermark
    */
   public record Upstream(String topic, String watermark, long delayMs) {}
 
-  /** How values go through a queue. */
+  /**
+   * Serializes values for a repartition queue.
+   */
   public interface Codec {
     byte[] encode(Object value);
 
@@ -53,12 +56,11 @@ public record Program(
   }
 
   /**
-   * Events at the partitions of their keys.
-   *
-   * @param stores those that its events may look at
-   * @param upstream empty if nothing depends on its watermark
-   * @param table the topic, if these are the messages of a table; else empty
-   * @param tables steps of tables, whose older messages go first
+   * A step that processes events at the partitions of their keys.
+   * @param stores the stores that its events may access
+   * @param upstream the watermarks that it waits for; empty if nothing depends on its own watermark
+   * @param table the topic if the events are the messages of a table, otherwise empty
+   * @param tables the table steps whose older messages must be processed first
    */
   public record HandOver(
       String name,
@@ -71,11 +73,10 @@ public record Program(
       implements Step {}
 
   /**
-   * What is due in a store.
-   *
-   * @param inputs the steps whose watermarks all have to reach it
-   * @param sink gets the state of a key, and does what is due first
-   * @param drop gives that up instead
+   * A step that fires the timers of a store.
+   * @param inputs the steps whose watermarks must all reach a timer's due time
+   * @param sink receives a key's state and performs its earliest due action
+   * @param drop discards that action instead
    */
   public record Timed(Store store, List<String> inputs, Sink<KeyState> sink, Sink<KeyState> drop)
       implements Step {
@@ -89,12 +90,16 @@ public record Program(
     return steps.stream().filter(HandOver.class::isInstance).map(HandOver.class::cast).toList();
   }
 
-  /** True if anything depends on how far other tasks are. */
+  /**
+   * Whether any step depends on the progress of other tasks.
+   */
   boolean waitsForOthers() {
     return handOvers().stream().anyMatch(it -> !it.upstream().isEmpty() || !it.tables().isEmpty());
   }
 
-  /** True if a watermark of the partitions waits for another one of theirs. */
+  /**
+   * Whether a watermark of the partitions waits for another watermark of the partitions.
+   */
   boolean passesTimeOn() {
     return handOvers().stream()
         .flatMap(it -> it.upstream().stream())

@@ -14,12 +14,18 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** A broker, by way of the light client, which repeats a request whose answer is missing. */
+/**
+ * Accesses a broker through the light client, which retries a request that gets no response.
+ */
 public record RemoteBroker(Wire wire, String name) implements StreamRequests {
-  /** A large commit on a busy database takes its time, and to repeat it would add to that. */
+  /**
+   * The commit timeout. A large commit on a busy database is slow, and a retry would add to the load.
+   */
   private static final long COMMIT_LIMIT_MS = 10_000;
 
-  /** One for each name that a name server knows; blocks. */
+  /**
+   * Returns one instance for each broker name that a name server knows. Blocks.
+   */
   public static List<StreamRequests> all(Wire wire) {
     return wire.brokers(Codes.TRANSACTION_TOPIC).stream()
         .<StreamRequests>map(name -> new RemoteBroker(wire, name))

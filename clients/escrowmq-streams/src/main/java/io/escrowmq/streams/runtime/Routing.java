@@ -10,16 +10,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which way an event takes to its partition. It goes in memory if this lane has the partition and
- * nothing that it sent before is still in the queue; else through the queue. For one thread.
+ * Chooses how an event reaches its partition. The event is passed in memory if this task runner owns the partition and none of its earlier events are still in the queue; otherwise it goes through the queue. Not thread-safe.
  */
 final class Routing {
   /**
-   * For so many rounds sources wait until the queues are read, so that memory can be used again.
+   * The maximum number of batches for which sources pause until the queues are drained, so that events can be passed in memory again.
    */
   private static final int MOST_HELD = 8;
 
-  /** If that was in vain, or memory turned out to be the wrong way: so many until the next try. */
+  /**
+   * The number of batches until the next attempt, if the pause was in vain or passing events in memory failed.
+   */
   private static final int DETOUR = 64;
 
   private final Map<String, Program.HandOver> steps = new HashMap<>();
@@ -61,7 +62,9 @@ final class Routing {
     return step;
   }
 
-  /** The time that all ways to a store have reached. */
+  /**
+   * Returns the lowest watermark of all inputs of a store.
+   */
   long reached(Task task, Store store) {
     long time = Long.MAX_VALUE;
     for (int watermark : requireNonNull(awaited.get(store))) {
@@ -70,7 +73,9 @@ final class Routing {
     return time;
   }
 
-  /** True if a partition that runs has timers that are due. */
+  /**
+   * Whether a running partition has timers that are due.
+   */
   boolean hasDueTimers() {
     for (Store store : awaited.keySet()) {
       for (Task task : partitions) {
@@ -88,7 +93,9 @@ final class Routing {
     return requireNonNull(partitions[key.partition(partitions.length)]);
   }
 
-  /** The queue on this broker, if this lane reads it. */
+  /**
+   * Returns the step's queue on this broker, if this task runner reads it.
+   */
   Optional<Input> ownInput(String step, int partition) {
     return Optional.ofNullable(partitions[partition]).map(task -> task.inputsOf(step).get(0));
   }
@@ -102,9 +109,8 @@ final class Routing {
   }
 
   /**
-   * Decides for a cycle.
-   *
-   * @return true if sources are to wait
+   * Chooses the routes for a batch.
+   * @return true if the sources must pause
    */
   boolean plan(boolean useMemory) {
     round++;

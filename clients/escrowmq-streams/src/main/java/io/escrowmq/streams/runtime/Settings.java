@@ -4,12 +4,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * How an instance works.
- *
- * @param member its name for brokers
- * @param memoryBytes for state, in all lanes together
- * @param idleAfter how long a queue is silent before it holds no watermark back
- * @param partitions if this is the application's first start
+ * The settings of an instance.
+ * @param member the name by which brokers know the instance
+ * @param memoryBytes the memory for state, for all task runners together
+ * @param idleAfter how long a queue must be idle before it stops holding back watermarks
+ * @param partitions the number of partitions, if this is the application's first start
  */
 public record Settings(
     String member,
@@ -20,15 +19,21 @@ public record Settings(
     int partitions,
     InstantSource clock) {
 
-  /** A broker's clock counts as far as this instance's agrees: closed windows stay closed. */
+  /**
+   * A broker's clock is trusted only this far ahead of this instance's clock, because a closed window cannot be reopened.
+   */
   private static final long MOST_AHEAD_MS = 60_000;
 
-  /** The latest time that a broker is believed. */
+  /**
+   * Returns the latest broker time that is trusted.
+   */
   long latestMs() {
     return clock.millis() + MOST_AHEAD_MS;
   }
 
-  /** What becomes of an event that fails each time. */
+  /**
+   * The handling of an event that fails on every attempt.
+   */
   public enum Poison {
     PARK,
     LETTER,

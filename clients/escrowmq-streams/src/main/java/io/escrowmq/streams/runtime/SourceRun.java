@@ -10,7 +10,9 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;
 
-/** The part of a cycle in which tasks take the messages of topics. For one thread. */
+/**
+ * The part of a batch in which source tasks process the messages of topics. Not thread-safe.
+ */
 record SourceRun(Lane.World world, Cycle cycle, Routing routing, Poisons poisons) {
 
   void run(Input input) {
@@ -18,7 +20,7 @@ record SourceRun(Lane.World world, Cycle cycle, Routing routing, Poisons poisons
     int arrival = cycle.watermarkOf(TaskRow.ARRIVAL);
     for (int left = input.allowed; left > 0 && !task.isParked(); left--) {
       ReadEvents.Event event = requireNonNull(input.peek(0));
-      // A message that was stored while the clock was ahead has arrived all the same.
+      // Cap the arrival time, because a message may have been stored while the clock was ahead.
       long arrivedMs = Math.min(event.storedMs(), cycle.nowMs);
       if (take(
           task, event, new Handed.Origin(task.name(), world.home(), input.position()), arrivedMs)) {
@@ -75,7 +77,9 @@ record SourceRun(Lane.World world, Cycle cycle, Routing routing, Poisons poisons
     }
   }
 
-  /** A dead letter of a partition. */
+  /**
+   * Routes a resent dead letter of a partition back to its step.
+   */
   private void sentAgain(String route, byte[] body, Work work) {
     String[] parts = route.split(":", -1);
     if (parts.length != 3) {

@@ -11,11 +11,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a cycle has changed of state. Memory has the new values at once; this knows the old ones, so
- * that an event that fails, or the whole cycle, can be taken back. For one thread.
+ * The state changes of a batch. The cache holds the new values immediately; this class keeps the old values, so that a failed event or the whole batch can be rolled back. Not thread-safe.
  */
 final class StateChanges {
-  /** All slots of one key, as the heap has them. */
+  /**
+   * The maximum heap size of all slots of one key.
+   */
   private static final int MOST_KEY_BYTES = 16 << 20;
 
   private static final byte[] EMPTY = {};
@@ -29,17 +30,23 @@ final class StateChanges {
   private int eventRows;
   private long eventBytes;
 
-  /** A key, and how it was before the cycle. */
+  /**
+   * A changed key, and its state before the batch.
+   */
   static final class Changed {
     private final StorePart part;
     private final KeyState state;
     private final long dueMs;
     private final Map<Slot, Optional<byte[]>> values = new HashMap<>(2);
 
-    /** One that is among the values: most events change the slot that the last one did. */
+    /**
+     * A slot known to be among the values. Most events change the same slot as the previous event.
+     */
     private @Nullable Slot last;
 
-    /** The last row of the key that the cycle has sent to a topic. */
+    /**
+     * The key's last table row that the batch has sent to a topic.
+     */
     Outputs.@Nullable Entry sent;
 
     private Changed(StorePart part, KeyState state) {
@@ -61,7 +68,9 @@ final class StateChanges {
     this.cycle = cycle;
   }
 
-  /** At most so many rows are written. */
+  /**
+   * Returns an upper bound on the number of rows that the batch writes.
+   */
   int rows() {
     return rows;
   }
@@ -70,7 +79,9 @@ final class StateChanges {
     return bytes;
   }
 
-  /** At most so many rows would the current event write if it were alone. */
+  /**
+   * Returns an upper bound on the number of rows that the current event would write on its own.
+   */
   int eventRows() {
     return eventRows;
   }
@@ -140,7 +151,9 @@ final class StateChanges {
     return now == key.dueMs ? 0 : (now == Store.NEVER ? 0 : 1) + (key.dueMs == Store.NEVER ? 0 : 1);
   }
 
-  /** What the current event did stands. */
+  /**
+   * Keeps the current event's changes.
+   */
   void keepEvent() {
     ofEvent.clear();
     eventRows = 0;
@@ -167,7 +180,9 @@ final class StateChanges {
     }
   }
 
-  /** Ends the cycle, and gives the rows for its commit. */
+  /**
+   * Ends the batch and returns the row changes for its commit.
+   */
   Map<Task, List<Commit.Change>> byTask() {
     Map<Task, List<Commit.Change>> all = new HashMap<>();
     for (Changed key : inOrder) {
@@ -179,7 +194,7 @@ final class StateChanges {
         addTimer(key, key.state.dueMs, false, changes);
       }
     }
-    // Stores take rows faster in their own order.
+    // Stores write rows faster in key order.
     all.values()
         .forEach(it -> it.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key())));
     return all;

@@ -9,11 +9,12 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State under a name, and the keys of its rows ({@code docs/formats/streams.md}). It has one value
- * for each key; or many, in slots, and then each key has a timer for what is due first.
+ * A named state store, and the encoding of its row keys ({@code docs/formats/streams.md}). A store has either one value per key or several values in slots. With slots, each key also has a timer for its earliest due action.
  */
 public final class Store {
-  /** When nothing is due. */
+  /**
+   * The due time when nothing is due.
+   */
   public static final long NEVER = Long.MAX_VALUE;
 
   private static final byte VALUE = '=';
@@ -35,10 +36,8 @@ public final class Store {
   }
 
   /**
-   * One with slots.
-   *
-   * @param due the watermark at which something is to be done about a key. Timers are stored by it,
-   *     so it must never change for a store
+   * Creates a store with slots.
+   * @param due returns the watermark at which a key's next action is due. Timers are stored by this time, so the function must never change for a store
    */
   public static Store ofSlots(String name, ToLongFunction<KeyState> due) {
     return new Store(name, due);
@@ -56,12 +55,16 @@ public final class Store {
     return due == null ? NEVER : due.applyAsLong(state);
   }
 
-  /** All values of a partition. */
+  /**
+   * Returns the key prefix of all values of a partition.
+   */
   byte[] prefix(int partition) {
     return begin(partition, hasSlots() ? SLOT : VALUE, 0).array();
   }
 
-  /** All values of a key. */
+  /**
+   * Returns the range of all values of a key.
+   */
   ReadState.Range range(int partition, Key key) {
     return hasSlots()
         ? new ReadState.Range(slots(partition, key, 0).array(), new byte[0], ReadState.MOST_ROWS)
@@ -125,7 +128,9 @@ public final class Store {
         .put(kind);
   }
 
-  /** Negative numbers first, when bytes are compared; its own inverse. */
+  /**
+   * Flips the sign bit, so that negative numbers sort first in byte order. The function is its own inverse.
+   */
   private static long sortable(long number) {
     return number ^ Long.MIN_VALUE;
   }

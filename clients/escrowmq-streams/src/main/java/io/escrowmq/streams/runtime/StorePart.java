@@ -9,18 +9,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in memory of one store in one partition. Only the task's owner writes its rows, so what
- * is here is right. For one thread.
+ * The cached part of one store in one partition. Only the task's owner writes its rows, so the cache is always current. Not thread-safe.
  */
 final class StorePart {
   final Store store;
   final Task task;
   final Timers timers;
 
-  /** The oldest first. */
+  /**
+   * In insertion order, oldest first.
+   */
   private final Map<Key, KeyState> keys = new LinkedHashMap<>();
 
-  /** True while a key that is not here has no row either. */
+  /**
+   * True while every key that has rows is cached.
+   */
   private boolean complete;
 
   private long sizeBytes;
@@ -40,12 +43,16 @@ final class StorePart {
     return sizeBytes;
   }
 
-  /** True if the broker has to be asked before the key is used. */
+  /**
+   * Whether the key must be loaded from the broker before use.
+   */
   boolean lacks(Key key) {
     return !complete && !keys.containsKey(key);
   }
 
-  /** Null if it is not in memory. */
+  /**
+   * Returns the key's state, or null if it is not cached.
+   */
   @Nullable KeyState find(Key key) {
     return keys.get(key);
   }
@@ -62,7 +69,9 @@ final class StorePart {
     return add(key, List.of());
   }
 
-  /** All rows of a key. */
+  /**
+   * Caches a key, given all its rows.
+   */
   KeyState add(Key key, List<ReadState.Row> rows) {
     KeyState state = new KeyState(store, key);
     rows.forEach(row -> state.set(store.slotOf(row.key()), row.value()));
@@ -72,7 +81,9 @@ final class StorePart {
     return state;
   }
 
-  /** Changes a value and with it the timer; tells what was there. */
+  /**
+   * Sets a value, updates the key's timer, and returns the previous value.
+   */
   byte @Nullable [] set(KeyState state, Slot slot, byte @Nullable [] value) {
     sizeBytes -= state.sizeBytes();
     byte[] before = state.set(slot, value);
@@ -85,10 +96,12 @@ final class StorePart {
     return before;
   }
 
-  /** Forgets keys that were not used for long, as far as their changes are committed. */
+  /**
+   * Evicts keys that have not been used recently, provided that their changes are committed.
+   */
   void shrinkTo(long wantedBytes, long committedCycle) {
     forgetUnused(wantedBytes, committedCycle);
-    // Those that were in use have had their second chance.
+    // The first pass gave recently used keys a second chance.
     forgetUnused(wantedBytes, committedCycle);
   }
 

@@ -7,13 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads what a broker has of an application's state. Thread-safe; blocks.
- *
+ * Reads an application's state from a broker. Thread-safe; blocks.
  * @param owned see {@link ReadState}
  */
 record StoredState(StreamRequests broker, String application, String id, List<Take.Held> owned) {
 
-  /** Another instance has taken a partition, so its rows need not fit what is in memory. */
+  /**
+   * Signals that another instance has taken over a partition, so its rows may not match the cached state.
+   */
   static final class Fenced extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -22,7 +23,9 @@ record StoredState(StreamRequests broker, String application, String id, List<Ta
     }
   }
 
-  /** A page for each range. */
+  /**
+   * Returns one page for each range.
+   */
   List<ReadState.Page> pages(List<ReadState.Range> ranges) {
     List<ReadState.Page> pages = new ArrayList<>(ranges.size());
     while (pages.size() < ranges.size()) {
@@ -31,7 +34,9 @@ record StoredState(StreamRequests broker, String application, String id, List<Ta
     return pages;
   }
 
-  /** Pages of the first ranges, as many as one answer has. */
+  /**
+   * Returns the pages of the first ranges, as many as fit into one response.
+   */
   List<ReadState.Page> some(List<ReadState.Range> ranges) {
     List<ReadState.Range> asked = ranges.subList(0, Math.min(ranges.size(), ReadState.MOST_RANGES));
     List<ReadState.Page> pages =
@@ -42,7 +47,9 @@ record StoredState(StreamRequests broker, String application, String id, List<Ta
     return pages;
   }
 
-  /** All rows of a range, of which this is the first page. */
+  /**
+   * Returns all rows of a range, given its first page.
+   */
   List<ReadState.Row> whole(ReadState.Range range, ReadState.Page first) {
     if (!first.more()) {
       return first.rows();

@@ -14,17 +14,25 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A task that this instance has. For the thread of its lane, except {@link #status}. */
+/**
+ * A task that this instance owns. Used only by its task runner's thread, except for {@link #status}.
+ */
 final class Task {
-  /** A watermark that has not begun. */
+  /**
+   * The value of a watermark that has not been set yet.
+   */
   static final long NO_TIME = Long.MIN_VALUE;
 
-  /** By topic or step; in each list the task's own broker is first. */
+  /**
+   * The inputs by topic or step. In each list, the task's own broker comes first.
+   */
   final Map<String, List<Input>> inputs = new LinkedHashMap<>();
 
   final Map<Store, StorePart> stores = new HashMap<>();
 
-  /** Until when the messages of each table have arrived here. */
+  /**
+   * For each table, the arrival time up to which its messages have been applied here.
+   */
   final Map<String, Long> tablesRead = new HashMap<>();
 
   Standing now;
@@ -33,13 +41,17 @@ final class Task {
   private final boolean beganEmpty;
   private Standing beforeCycle;
 
-  /** The last one that was sent. */
+  /**
+   * The last row that was put into a commit.
+   */
   private TaskRow row;
 
   private volatile TaskRow committed;
   private volatile long lag;
 
-  /** What a cycle changes of the task's row, besides positions. */
+  /**
+   * The fields of the task's row that a batch changes, apart from the positions.
+   */
   static final class Standing {
     long[] watermarks;
     long activeMs;
@@ -49,7 +61,9 @@ final class Task {
     TaskRow.@Nullable Stop stop;
     String skip = "";
 
-    /** True if it has to be in the commit. */
+    /**
+     * True if the task must be included in the commit.
+     */
     boolean changed;
 
     private Standing(long[] watermarks) {
@@ -68,7 +82,9 @@ final class Task {
     }
   }
 
-  /** {@code brokers} has its own first. */
+  /**
+   * {@code brokers} lists the task's own broker first.
+   */
   Task(TaskRow row, Program program, List<String> brokers) {
     this.row = row;
     this.committed = row;
@@ -114,7 +130,9 @@ final class Task {
     return Take.Held.of(committed);
   }
 
-  /** A broker of which its row has a position, and that is not among these. */
+  /**
+   * Returns a broker for which the row has a position but that is not in the given set.
+   */
   static Optional<String> missingBroker(TaskRow row, Set<String> brokers) {
     return row.progress().positions().keySet().stream()
         .filter(input -> !input.equals(TaskRow.SOURCE))
@@ -140,12 +158,16 @@ final class Task {
     return part;
   }
 
-  /** Never back. */
+  /**
+   * Advances a watermark. A watermark never moves backward.
+   */
   void advance(int watermark, long timeMs) {
     now.watermarks[watermark] = Math.max(now.watermarks[watermark], timeMs);
   }
 
-  /** True if a watermark is ahead of the row. */
+  /**
+   * Whether any watermark is ahead of its value in the row.
+   */
   boolean hasAdvanced() {
     for (int i = 0; i < now.watermarks.length; i++) {
       if (now.watermarks[i]
@@ -164,7 +186,9 @@ final class Task {
     now = beforeCycle;
   }
 
-  /** Its row after the cycle; it keeps what steps that are gone have left. */
+  /**
+   * Returns the task's row after the batch. Entries of steps that no longer exist are preserved.
+   */
   TaskRow nextRow() {
     Map<String, Long> positions = new HashMap<>(row.progress().positions());
     for (List<Input> queues : inputs.values()) {
@@ -210,7 +234,9 @@ final class Task {
     lag = sum;
   }
 
-  /** For any thread. */
+  /**
+   * Safe to call from any thread.
+   */
   Instance.TaskStatus status(String broker, Duration commitTime) {
     return new Instance.TaskStatus(broker, committed, lag, commitTime);
   }

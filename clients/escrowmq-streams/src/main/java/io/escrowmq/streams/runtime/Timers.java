@@ -5,19 +5,25 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The earliest timers of a store in one partition; the others are only rows. For one thread. */
+/**
+ * Caches the earliest timers of one store in one partition. The other timers exist only as rows. Not thread-safe.
+ */
 final class Timers {
   static final int PAGE = 1_024;
   private static final int MOST = 4 * PAGE;
 
   private final NavigableSet<Timer> earliest = new TreeSet<>();
 
-  /** Up to this one, all are here. Null before the first page. */
+  /**
+   * All timers up to this one are cached. Null before the first page.
+   */
   private @Nullable Timer horizon;
 
   private boolean complete;
 
-  /** Sorted as their rows are. */
+  /**
+   * Sorted in the same order as the timer rows.
+   */
   record Timer(long dueMs, Key key) implements Comparable<Timer> {
     @Override
     public int compareTo(Timer other) {
@@ -25,7 +31,9 @@ final class Timers {
     }
   }
 
-  /** {@code none} if it is known that there is no timer. */
+  /**
+   * {@code none} is true if the store is known to have no timers.
+   */
   Timers(boolean none) {
     complete = none;
   }
@@ -47,7 +55,9 @@ final class Timers {
     return earliest;
   }
 
-  /** No timer is due before it. */
+  /**
+   * Returns a lower bound on the due time of all timers.
+   */
   long firstDueMs() {
     if (!earliest.isEmpty()) {
       return earliest.first().dueMs();
@@ -69,7 +79,9 @@ final class Timers {
         PAGE);
   }
 
-  /** Rows that were read while nothing was uncommitted. */
+  /**
+   * Adds a page of timer rows, which must have been read while nothing was uncommitted.
+   */
   void add(Store store, ReadState.Page page) {
     for (ReadState.Row row : page.rows()) {
       horizon = store.timerOf(row.key());

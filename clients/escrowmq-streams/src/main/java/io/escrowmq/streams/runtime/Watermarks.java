@@ -9,9 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far time has come for the partitions of a lane. What a broker said of its tasks counts once
- * the queue has been read as far as it then reached; what the lane's own tasks have reached counts
- * at once where their events go in memory. For one step of one cycle.
+ * Computes the watermarks of a task runner's partitions. The watermarks that a broker reported for its tasks apply once the queue has been consumed up to the end offset in the same response. The watermarks of the runner's own tasks apply immediately where their events are passed in memory. An instance serves one step of one batch.
  */
 final class Watermarks {
   private final Collection<Task> tasks;
@@ -27,7 +25,9 @@ final class Watermarks {
     this.home = home;
   }
 
-  /** The lowest of all that send to a step; {@link Task#NO_TIME} if that is not known. */
+  /**
+   * Returns the lowest watermark of all tasks that send to a step, or {@link Task#NO_TIME} if it is unknown.
+   */
   long reached(Task task, String step, List<Program.Upstream> upstream) {
     long time = News.UNLIMITED;
     List<Input> inputs = task.inputsOf(step);
@@ -49,7 +49,7 @@ final class Watermarks {
                     : told.ofAll());
       }
     }
-    // No task at all: the topics do not exist yet.
+    // There are no upstream tasks, because the topics do not exist yet.
     return time == News.UNLIMITED ? Task.NO_TIME : time;
   }
 

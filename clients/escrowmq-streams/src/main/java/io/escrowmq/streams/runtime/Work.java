@@ -6,11 +6,12 @@ import io.escrowmq.stream.coordinator.Commit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event or timer in hand, and all that steps can do about it. Nothing of it counts before the
- * steps have returned. For one thread.
+ * The current event or timer, and the operations that steps can perform for it. No operation takes effect until all steps have returned. Not thread-safe.
  */
 public final class Work {
-  /** Times lie within some 30,000 years of 1970, so that no sum of them overflows. */
+  /**
+   * Times must be within about 30,000 years of 1970, so that sums of times cannot overflow.
+   */
   public static final long MOST_MS = 1_000_000_000_000_000L;
 
   private final Cycle cycle;
@@ -19,14 +20,18 @@ public final class Work {
   private final long arrivedMs;
   private @Nullable Key key;
 
-  /** The one that was looked at last. */
+  /**
+   * The most recently accessed state.
+   */
   private @Nullable KeyState state;
 
   private String orderingKey = "";
   private long timeMs;
   private String step;
 
-  /** The event time that it tells of its source, if any. */
+  /**
+   * The event time that this event contributes to its source's watermark, if any.
+   */
   private long toldMs = Task.NO_TIME;
 
   private boolean late;
@@ -50,16 +55,20 @@ public final class Work {
     return this;
   }
 
-  /** The event time. */
+  /**
+   * Returns the event time.
+   */
   public long timeMs() {
     return timeMs;
   }
 
-  /** Passes a value on with another event time. */
+  /**
+   * Forwards a value with a different event time.
+   */
   public <V> void at(long otherMs, V value, Program.Sink<V> next) {
     if (otherMs > MOST_MS || otherMs < -MOST_MS) {
       throw new IllegalArgumentException(
-          "no event happens " + otherMs + " ms from 1970: is the unit right?");
+          "an event time of " + otherMs + " ms from 1970 is out of range: is the unit right?");
     }
     long before = timeMs;
     timeMs = otherMs;
@@ -67,42 +76,53 @@ public final class Work {
     timeMs = before;
   }
 
-  /** The event time is what its queue has reached. */
+  /**
+   * Lets the current event time advance the watermark of the source queue.
+   */
   public void tellTime() {
     toldMs = Math.max(toldMs, timeMs);
   }
 
-  /** The topic of the message, in a task that reads one. */
+  /**
+   * Returns the message's topic. Only for a task that reads a topic.
+   */
   public String topic() {
     return task.name().topic();
   }
 
-  /** The ordering key of the message, in a task that reads a topic; empty if it has none. */
+  /**
+   * Returns the message's ordering key, or an empty string if it has none. Only for a task that reads a topic.
+   */
   public String orderingKey() {
     return orderingKey;
   }
 
-  /** In a partition. */
+  /**
+   * Returns the current key. Only for a partition.
+   */
   public Key key() {
     return requireNonNull(key);
   }
 
-  /** What a store has of the key. */
+  /**
+   * Returns the current key's state in a store.
+   */
   public KeyState state(Store store) {
     step = store.name();
     state = task.part(store).state(key());
-    key = state.key; // that one knows its text already
+    key = state.key; // that instance may have its text cached already
     return state;
   }
 
-  /** Changes a slot; null deletes it. */
+  /**
+   * Sets a slot's value. Null deletes the slot.
+   */
   public void put(Store store, KeyState state, Slot slot, byte @Nullable [] value) {
     cycle.state.set(task.part(store), state, slot, value);
   }
 
   /**
-   * What is due until then is closed, whether its timer has had its turn or not; very low if time
-   * has not begun.
+   * Returns the store's watermark. Anything due by that time counts as closed, even if its timer has not fired yet. The value is very low if no watermark has been set.
    */
   public long watermark(Store store) {
     return cycle.routing.reached(task, store);
@@ -121,14 +141,13 @@ public final class Work {
   }
 
   /**
-   * Sends a row of a table, in place of what the cycle has sent of it so far.
-   *
-   * @param window prints what follows the key
+   * Sends a table row, replacing any earlier value of the row in this batch.
+   * @param window its string form is appended to the key
    */
   public void sendLatest(String topic, Store table, Object window, byte[] body) {
     if (key().text().isEmpty()) {
       throw new IllegalArgumentException(
-          "the key of a table in a topic is its ordering key, and this one is no text without control characters");
+          "a table's key becomes the ordering key in a topic, but this key is not text" + " without control characters");
     }
     cycle.outputs.addLatest(
         new Outputs.Latest(topic, table, key(), window),
@@ -137,7 +156,9 @@ public final class Work {
         body);
   }
 
-  /** Passes a value to the partition of a key. */
+  /**
+   * Sends a value to the partition of a key.
+   */
   public void handOver(String to, Key its, Object value) {
     cycle.handOver(to, new Handed(its, value, null, timeMs, arrivedMs, origin));
   }
@@ -146,15 +167,19 @@ public final class Work {
     cycle.handOver(to, new Handed(its, null, bytes, itsTimeMs, arrivedMs, origin));
   }
 
-  /** Where it is, or has failed. */
+  /**
+   * Returns the step that is running or has failed.
+   */
   String step() {
     return step;
   }
 
-  /** All steps have returned. */
+  /**
+   * Called when all steps have returned.
+   */
   void done() {
     if (toldMs != Task.NO_TIME) {
-      // An event that is dated ahead must not close the windows of all others.
+      // An event with a future timestamp must not close the windows of all other events.
       task.advance(0, Math.min(toldMs, Math.min(arrivedMs, cycle.latestMs)));
       task.now.activeMs = Math.max(Math.min(task.now.activeMs, cycle.nowMs), arrivedMs);
     }

@@ -1,7 +1,5 @@
 /**
- * What runs a topology: an {@link io.escrowmq.streams.runtime.Instance} has a {@code Lane} for each
- * broker, which reads events, works on them in cycles, and commits each cycle at once. Not for
- * applications: it may change with any release.
+ * The runtime of a topology. An {@link io.escrowmq.streams.runtime.Instance} has a {@link Lane} for each broker, which fetches events, processes them in batches, and commits each batch atomically. Not for use by applications: this package may change in any release.
  */
 @NullMarked
 package io.escrowmq.streams.runtime;

@@ -4,9 +4,8 @@ import io.escrowmq.spring.boot.EscrowConnectionDetails;
 import io.escrowmq.test.EscrowServer;
 
 /**
- * Tells the application where the server of its test is.
- *
- * @param server this one
+ * Gives the application the address of its test server.
+ * @param server the test server
  */
 record ServerDetails(EscrowServer server) implements EscrowConnectionDetails {
 

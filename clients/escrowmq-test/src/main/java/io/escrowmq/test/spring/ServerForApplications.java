@@ -11,7 +11,9 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 /** Adds a server to the application of each test class with {@link EscrowTest}. */
 public final class ServerForApplications implements ContextCustomizerFactory {
 
-  /** Made by Spring's test framework, from {@code META-INF/spring.factories}. */
+  /**
+   * Instantiated by Spring's test framework, from {@code META-INF/spring.factories}.
+   */
   public ServerForApplications() {}
 
   @Override

@@ -1,6 +1,5 @@
 /**
- * Connects Spring Boot applications to the server of their test, as Spring's test framework wants
- * it.
+ * Connects Spring Boot applications to their test server, through Spring's test framework.
  */
 @NullMarked
 package io.escrowmq.test.spring;
