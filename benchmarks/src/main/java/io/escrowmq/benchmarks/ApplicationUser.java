@@ -10,12 +10,13 @@ import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
 /**
- * The user of a benchmark on a server that asks who its clients are: no super user, but one whose
- * access control list is searched for every request, as an application's is.
+ * The benchmark's user on a server with authentication enabled. It is not a super user, so its access control list is evaluated for every request, as for a real application.
  */
 final class ApplicationUser {
 
-  /** What a server needs to be told to ask its clients. */
+  /**
+   * The server settings that enable authentication.
+   */
   static final List<String> SETTINGS =
       List.of(
           "--escrowmq.security.enabled=true",
@@ -28,7 +29,9 @@ final class ApplicationUser {
 
   private ApplicationUser() {}
 
-  /** Creates the user; its clients sign with what this returns. */
+  /**
+   * Creates the user and returns the hook with which its clients sign requests.
+   */
   static RPCHook create(String nameServer, String broker) throws Exception {
     DefaultMQProducer admin = new DefaultMQProducer("bench-admin", hook("admin", "admin-secret"));
     admin.setNamesrvAddr(nameServer);
@@ -48,12 +51,14 @@ final class ApplicationUser {
     return hook("bench", "bench-secret");
   }
 
-  /** A light client as that user. */
+  /**
+   * Configures a light client with the credentials of this user.
+   */
   static EscrowClient.Builder of(EscrowClient.Builder client) {
     return client.user("bench", "bench-secret");
   }
 
-  @SuppressWarnings("deprecation") // In favour of mqadmin's library, for two calls.
+  @SuppressWarnings("deprecation") // Deprecated in favour of mqadmin's library, which two calls do not justify.
   private static void call(
       DefaultMQProducer admin, String broker, int code, String field, String body, String value)
       throws Exception {
@@ -68,7 +73,7 @@ final class ApplicationUser {
             .getRemotingClient()
             .invokeSync(broker, request, PATIENCE_MS);
     if (answer.getCode() != 0) {
-      throw new IllegalStateException("the server refused: " + answer.getRemark());
+      throw new IllegalStateException("the server rejected the request: " + answer.getRemark());
     }
   }
 

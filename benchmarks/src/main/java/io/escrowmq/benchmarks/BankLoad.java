@@ -18,8 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A bank in a schema of a PostgreSQL: transfers of two account updates and a journal row, and the
- * same with a message that is enqueued before the commit.
+ * A banking workload in a PostgreSQL schema. Each transfer updates two accounts, inserts a journal row and optionally enqueues a message before the commit.
  */
 final class BankLoad implements AutoCloseable {
 
@@ -29,7 +28,9 @@ final class BankLoad implements AutoCloseable {
   private final byte[] body;
   private final List<Teller> tellers = new ArrayList<>();
 
-  /** Those who make no transfer at the moment. */
+  /**
+   * The clients that are not executing a transfer.
+   */
   private final BlockingQueue<Teller> free = new LinkedBlockingQueue<>();
 
   BankLoad(String url, int clients, int bodyBytes) throws SQLException {
@@ -49,7 +50,9 @@ final class BankLoad implements AutoCloseable {
     free.addAll(tellers);
   }
 
-  /** Transfers as fast as they go, with as many clients as there are. */
+  /**
+   * Measures transfers at the maximum rate, using all clients.
+   */
   Measurement transfers(String enqueue, Duration length) throws Exception {
     Measurement all =
         new ClientLoad(length)
@@ -65,7 +68,9 @@ final class BankLoad implements AutoCloseable {
     return new Measurement(all.operations(), bytes, all.nanos(), all.latency());
   }
 
-  /** One transfer with this body. */
+  /**
+   * Executes one transfer with the given message body.
+   */
   void transfer(String enqueue, byte[] message) throws SQLException {
     tellers.getFirst().transfer(enqueue, message);
   }
@@ -90,14 +95,18 @@ final class BankLoad implements AutoCloseable {
     }
   }
 
-  /** One client and its connection. */
+  /**
+   * A database client with its own connection.
+   */
   private static final class Teller {
     private final Connection connection;
     private final Random random;
     private final PreparedStatement move;
     private final PreparedStatement note;
 
-    /** Kept open as the others are. */
+    /**
+     * The enqueue statements by SQL text, kept open like the other prepared statements.
+     */
     private final Map<String, PreparedStatement> sends = new HashMap<>();
 
     private Teller(Connection connection, Random random) throws SQLException {
@@ -114,7 +123,7 @@ final class BankLoad implements AutoCloseable {
     private void transfer(String enqueue, byte[] message) throws SQLException {
       int a = 1 + random.nextInt(ACCOUNTS);
       int b = 1 + random.nextInt(ACCOUNTS);
-      // In the order of their numbers, so that transfers do not deadlock.
+      // Update the accounts in ID order so that transfers do not deadlock.
       move(Math.min(a, b), -1);
       move(Math.max(a, b), 1);
       note.setInt(1, a);

@@ -22,23 +22,23 @@ public final class Bench {
       """
       usage: ./mq bench <what> [--dir DIR] [--seconds N] [--address HOST:PORT] [--log-gb N]
 
-        engine   an engine alone, against the raw disk, RocksDB or database in the same run
-        client   the light client in turns with the official one; then sends, transactional sends and drain through the official client
-        cluster  sends to three servers that replicate and to one server, and what each costs the processor
-        transactions  transactional sends in turns with plain ones, and both with RocketMQ's if it is there
-        http     sends over HTTP in turns with those of the remoting protocol, over as many connections
+        engine   a storage engine without a server, compared with the raw disk, RocksDB or database in the same run
+        client   the light client compared with the official one; then sends, transactional sends and drain through the official client
+        cluster  sends to three replicating servers and to a single server, with the CPU time of each
+        transactions  transactional sends compared with plain sends, and both with RocketMQ if --rocketmq is given
+        http     sends over HTTP compared with the remoting protocol, on the same number of connections
         mqtt     the same with MQTT and QoS 1
-        devices  memory for each idle MQTT session, with and without TLS, and how soon all are current after they missed many messages
-        delay    how late delayed messages arrive at the official client while many more wait
-        light    memory for each connected gRPC client, and how soon a message goes from one to another
-        enqueue  transfers in PostgreSQL with and without an enqueued message, and how soon a client has it
-        outbox   a Spring application's transactions with a message: by the starter, by an outbox written by hand, and without one
-        spring   what the Spring template adds to the official client, and an application's first messages
-        saga     sagas of three steps in PostgreSQL, in turns with those of Seata, whose server listens on all addresses meanwhile;
-                 then a restart with many open sagas (only that with --turns 0)
-        streams  the streams library, then Kafka Streams, exactly once: events a second, latency, and the first result after a kill
+        devices  memory per idle MQTT session, with and without TLS, and the time for all sessions to catch up on a backlog
+        delay    how late delayed messages arrive at the official client while many more are pending
+        light    memory per connected gRPC client, and the latency from producer to consumer
+        enqueue  transfers in PostgreSQL with and without an enqueued message, and the latency until a consumer receives it
+        outbox   a Spring application's transactions with a message sent by the starter, by a hand-written outbox, and with no message
+        spring   the overhead of the Spring template over the official client, and the latency of an application's first messages
+        saga     three-step sagas on PostgreSQL, compared with Seata, whose server listens on all addresses during the run;
+                 then a restart with many open sagas (--turns 0 measures only the restart)
+        streams  the streams library, then Kafka Streams, exactly once: events per second, latency, and the time to the first result after a kill
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
-        growth   how time, CPU and memory of the server grow with what it has; exits with 1 if anything grows too fast
+        growth   how time, CPU and memory of the server scale with the number of topics, groups and messages; exits with 1 if a cost grows too fast
         start    server start to first accepted message, fresh and after SIGKILL with a filled log
         all      engine, client and start
 
@@ -46,48 +46,50 @@ public final class Bench {
         --seconds N          length of each measurement (default 8; growth: 1; streams: 16)
         --address HOST:PORT  client, delay: measure a server that is running already (any RocketMQ name server)
         --storage TYPE       engine, transactions, delay, light, growth: commitlog (default), rocksdb or jdbc
-        --minutes N          soak: how long (default 30)
+        --minutes N          soak: duration (default 30)
         --idle-transaction   soak: yes (default) or no
-        --jdbc-url URL       engine: the PostgreSQL or MariaDB to measure, soak: the PostgreSQL (default: a throw-away one); keeps tables in its schema
-        --pending N          delay: messages that wait for hours meanwhile (default 1000000); saga: open sagas (the same)
-        --rate N             delay, light: messages due a second (default 10000, light: 1000)
-        --turns N            client, transactions, light, http, mqtt, saga: how often each is measured (default 5; client, saga: 3)
-        --clients N          light: connected consumers for whom there is no message (default 2000)
-        --sessions N         devices: how many (default 10000; each takes a file descriptor here and in the server)
-        --messages N         devices: how many they miss together (default 1000000)
-        --tls no             light: clients do not encrypt, as they do if they are not told otherwise
+        --jdbc-url URL       engine: the PostgreSQL or MariaDB to measure, soak: the PostgreSQL (default: a temporary one); leaves tables in its schema
+        --pending N          delay: additional messages that are due hours later (default 1000000); saga: open sagas (same default)
+        --rate N             delay, light: messages due per second (default 10000, light: 1000)
+        --turns N            client, transactions, light, http, mqtt, saga: number of measurement rounds (default 5; client, saga: 3)
+        --clients N          light: number of idle connected consumers (default 2000)
+        --sessions N         devices: number of sessions (default 10000; each uses a file descriptor in this process and in the server)
+        --messages N         devices: total number of messages that the sessions miss (default 1000000)
+        --tls no             light: clients connect without TLS (default: with TLS)
                              devices: only without TLS (no) or with it (yes)
-        --threads N,M        transactions, cluster, http, mqtt, saga: how many threads send (default 16,64; cluster: 64,1024; http, mqtt: 64; saga: 1,64)
+        --threads N,M        transactions, cluster, http, mqtt, saga: numbers of sending threads (default 16,64; cluster: 64,1024; http, mqtt: 64; saga: 1,64)
         --rocketmq DIR       client, transactions, delay, light: then measure Apache RocketMQ too; DIR holds the jars of its name server,
                              broker and proxy
         --what A,B           growth: only some of topics, queues, groups, members, key, keys, open-transactions, transactions, backlog
                              client: only both (the first part) or official (the second)
-        --n N                growth: how many at first, then 10 and 100 times as many (default: others for each; queues: at most 40)
+        --n N                growth: initial size, followed by 10 and 100 times that size (default: depends on the scenario; queues: at most 40)
         --log-gb N           start: size of the log before the SIGKILL (default 10)
-        --secured yes        client, transactions, delay: our server asks its clients who they are, and they sign
+        --secured yes        client, transactions, delay: the EscrowMQ server requires authentication, and clients sign their requests
         --durability LEVEL   client, transactions, delay, light, http, mqtt: durable (default) or written
 
-      options of streams; the first four take lists with commas, and all of the list by default:
+      options of streams; the first four take comma-separated lists and default to all values:
         --what PARTS         backlog, latency, kill
         --topology NAMES     stateless, count, windowed (latency: only count by default; kill: always count)
         --durability LEVELS  durable, written
-        --side NAMES         escrowmq, kafka; on request, loop: the stateless backlog by hand, with the light client
-        --events N           in the backlog (default 2000000)
-        --keys N             backlog, latency: how many are counted (default 10000)
-        --state-keys N       kill: the same (default 1000000)
-        --rate N             latency, kill: events a second (default 1000)
-        --queues N           of each topic (default 4)
-        --warm-seconds N     before each measurement (default 8; latency: half of it)
-        --rekey yes          inputs have other keys than those that are counted
-        --keep yes           leaves data and logs, as a run that fails does
-        --app-flags 'A B'    further JVM flags of our application; --server-flags: of our server
-        --set 'K=V K=V'      settings of our server; --kafka-set: of Kafka Streams; --kafka-broker-set: of its broker
+        --side NAMES         escrowmq, kafka; on request, loop: the stateless backlog in a hand-written loop on the light client
+        --events N           number of events in the backlog (default 2000000)
+        --keys N             backlog, latency: number of distinct keys (default 10000)
+        --state-keys N       kill: number of distinct keys (default 1000000)
+        --rate N             latency, kill: events per second (default 1000)
+        --queues N           queues per topic (default 4)
+        --warm-seconds N     warm-up before each measurement (default 8; latency: half of it)
+        --rekey yes          the input keys differ from the aggregation keys
+        --keep yes           keeps data and logs, as after a failed run
+        --app-flags 'A B'    additional JVM flags of the EscrowMQ application; --server-flags: of the EscrowMQ server
+        --set 'K=V K=V'      settings of the EscrowMQ server; --kafka-set: of Kafka Streams; --kafka-broker-set: of its broker
       """;
 
   private Bench() {}
 
-  /** Runs the named benchmark; exits with 1 if it fails, with 2 if the call is wrong. */
-  @SuppressWarnings("CatchAndPrintStackTrace") // Who called it reads it here, and in no log.
+  /**
+   * Runs the named benchmark. Exits with 1 if the benchmark fails and with 2 on a usage error.
+   */
+  @SuppressWarnings("CatchAndPrintStackTrace") // The user reads the failure on the console, not in a log.
   public static void main(String[] arguments) {
     int status = 1;
     try {
@@ -96,12 +98,14 @@ public final class Bench {
     } catch (Exception e) {
       e.printStackTrace();
     } finally {
-      // The official clients leave threads behind that keep a JVM alive.
+      // The official clients leave non-daemon threads that would keep the JVM alive.
       System.exit(status);
     }
   }
 
-  /** Something that can be measured. */
+  /**
+   * A runnable benchmark.
+   */
   @FunctionalInterface
   private interface Benchmark {
     void run() throws Exception;
@@ -152,7 +156,9 @@ public final class Bench {
     return all;
   }
 
-  /** Prints the usage and ends. */
+  /**
+   * Prints the usage and exits.
+   */
   private static void refuse(String[] arguments) {
     System.err.print(USAGE);
     System.exit(arguments.length > 0 && arguments[0].contains("help") ? 0 : 2);
@@ -199,7 +205,9 @@ public final class Bench {
     return true;
   }
 
-  /** Numbers of threads, separated by commas. */
+  /**
+   * Parses the comma-separated thread counts of the {@code --threads} option.
+   */
   static List<Integer> threads(Map<String, String> options, String usual) {
     return Stream.of(options.getOrDefault("threads", usual).split(","))
         .map(Integer::valueOf)

@@ -23,19 +23,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 
-/** The official client and the light one in turns, in one JVM and on one server. */
+/**
+ * Compares the official client with the light client in alternating rounds, in one JVM and against one server.
+ */
 record BothClientsBenchmark(Setup setup, Target target) {
 
   private static final int BACKLOG = 200_000;
   private static final int AT_ONCE = 256;
 
-  /** Before those that count: the official client takes that long to be compiled. */
+  /**
+   * The number of unmeasured rounds. The JIT compiler needs this long to compile the official client.
+   */
   private static final int WARM_UP_TURNS = 2;
 
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-  /** The turns of one client, with what they cost. */
+  /**
+   * The rounds of one client and their CPU time.
+   */
   private final class Side {
     private final Callable<Measurement> turn;
     private final Turns turns = new Turns();
@@ -149,7 +155,9 @@ record BothClientsBenchmark(Setup setup, Target target) {
     return Listening.to(topic, "bench-consumer-" + System.nanoTime());
   }
 
-  /** Copies the bodies, as the official client does; closing waits for the acknowledgements. */
+  /**
+   * Consumes the backlog with the light client. Copies the bodies, as the official client does. Closing the subscription waits for the acknowledgements.
+   */
   private static Measurement listen(EscrowClient light, Listening listening, long stored)
       throws InterruptedException {
     Backlog backlog = new Backlog(stored);
@@ -165,7 +173,9 @@ record BothClientsBenchmark(Setup setup, Target target) {
     }
   }
 
-  /** Messages that are there, counted from the first one that arrives. */
+  /**
+   * Times the consumption of stored messages, starting when the first message arrives.
+   */
   private static final class Backlog {
     private final long stored;
     private final AtomicLong received = new AtomicLong();
@@ -185,7 +195,7 @@ record BothClientsBenchmark(Setup setup, Target target) {
 
     Measurement await() throws InterruptedException {
       if (!all.await(5, TimeUnit.MINUTES)) {
-        throw new IllegalStateException("only " + received + " of " + stored + " messages came");
+        throw new IllegalStateException("received only " + received + " of " + stored + " messages");
       }
       long nanos = System.nanoTime() - firstNanos.get();
       return new Measurement(

@@ -17,8 +17,7 @@ import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.common.message.Message;
 
 /**
- * What an application sees on the same machine: through both clients, then more through the
- * official one.
+ * Measures the performance that an application on the same machine sees. It first compares both clients and then runs further measurements with the official client.
  */
 record ClientBenchmark(Setup setup) {
 
@@ -47,7 +46,9 @@ record ClientBenchmark(Setup setup) {
         (name, rate) -> setup.print("%-28s %.2f%n", name, ours.getOrDefault(name, 0.0) / rate));
   }
 
-  /** Messages a second by what was measured, in the order of measuring. */
+  /**
+   * Returns the messages per second of each measurement, in the order of execution.
+   */
   private Map<String, Double> measureAll(Target target) throws Exception {
     setup.print("%nofficial client 5.5.0 against %s%n", target.name());
     Map<String, Double> rates = new LinkedHashMap<>();
@@ -73,8 +74,7 @@ record ClientBenchmark(Setup setup) {
   }
 
   /**
-   * Beside what was sent, what consumers could read by the end: RocketMQ's broker under load drops
-   * decisions that waited for three seconds, and asks for them later.
+   * Reports the send rate and also the rate of messages that were visible to consumers by the end. Under load, the RocketMQ broker drops transaction decisions that have been queued for three seconds and checks back later.
    */
   private void measureTransactions(
       OfficialProducers producers, String topic, Map<String, Double> rates) throws Exception {
@@ -82,7 +82,7 @@ record ClientBenchmark(Setup setup) {
     report("warm-up, transactional", 16, () -> producers.sendInTransaction(topic), target);
     for (int threads : new int[] {16, 64}) {
       String name = "transactional, " + threads + " threads";
-      // A topic of its own: late decisions of the measurement before do not count.
+      // Use a separate topic so that late decisions from the previous measurement are not counted.
       String own = topic + threads;
       long before = producers.create(own);
       Measurement sent = report(name, threads, () -> producers.sendInTransaction(own), target);

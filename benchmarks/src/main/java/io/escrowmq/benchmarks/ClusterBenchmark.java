@@ -18,15 +18,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * What it costs that three servers keep each message: sends to them through the official client,
- * and to one server that keeps them alone. All run on this machine and share its processors, so
- * that processor time per message says more of three machines than the rate does.
+ * Measures the cost of replication: sends with the official client to three replicating servers and to a single server. All servers share the CPUs of this machine, so CPU time per message predicts the behaviour on three machines better than throughput does.
  */
 record ClusterBenchmark(Setup setup, List<Integer> threads) {
 
   private static final int WARM_UP_TURNS = 30;
 
-  /** At a pace: what the load before it left in the machine's queues is written meanwhile. */
+  /**
+   * The number of unmeasured rounds at the limited rate, during which the machine writes out the I/O that the preceding load left queued.
+   */
   private static final int SETTLING_TURNS = 2;
 
   private static final int PACED_TURNS = 4;
@@ -40,9 +40,8 @@ record ClusterBenchmark(Setup setup, List<Integer> threads) {
   }
 
   /**
-   * What was measured.
-   *
-   * @param micros processor time per message of each server, the busiest first
+   * The result of one measurement.
+   * @param micros the CPU time per message of each server in microseconds, highest first
    */
   private record Figure(Measurement sends, List<Double> micros) {}
 
@@ -75,9 +74,8 @@ record ClusterBenchmark(Setup setup, List<Integer> threads) {
   }
 
   /**
-   * For each number of threads, as fast as it goes, then at a pace at which both can be compared.
-   *
-   * @param paces messages a second; none for half of what was reached
+   * Measures each thread count first at the maximum rate and then at a fixed rate at which both setups can be compared.
+   * @param paces the fixed rates in messages per second, or an empty list for half of the maximum rate
    */
   private List<Figure> measure(String name, List<List<String>> settings, List<Double> paces)
       throws Exception {
@@ -105,14 +103,16 @@ record ClusterBenchmark(Setup setup, List<Integer> threads) {
     return servers;
   }
 
-  /** Until the first server has the shard that is its own. */
+  /**
+   * Waits until the cluster is healthy and the first server serves its own shard.
+   */
   private static void awaitWell(List<ServerProcess> servers) throws InterruptedException {
     long deadline = System.nanoTime() + SETTLING.toNanos();
     String status = "";
     while (servers.size() > 1
         && !(status.startsWith("{\"well\":true") && status.contains(SERVED_BY_THE_FIRST))) {
       if (System.nanoTime() > deadline) {
-        throw new IllegalStateException("the servers do not agree who leads: " + status);
+        throw new IllegalStateException("timed out waiting for the servers to agree on the leaders: " + status);
       }
       TimeUnit.SECONDS.sleep(1);
       status = servers.getFirst().get("/api/v1/cluster/status");

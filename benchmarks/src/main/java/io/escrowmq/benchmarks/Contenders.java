@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The servers that a benchmark measures through the official client: one that runs already, or a
- * fresh one of ours and, if its jars are there, Apache RocketMQ.
- *
- * @param flags of both JVMs
- * @param further settings of ours
+ * Provides the servers that a benchmark measures through the official client: either a server that is already running, or a fresh EscrowMQ server and, if its jars are given, Apache RocketMQ.
+ * @param flags the JVM flags of both servers
+ * @param further additional EscrowMQ settings
  */
 record Contenders(
     Setup setup, RocketMqProcess.Kind kind, List<String> flags, List<String> further) {
 
-  /** Servers as usual. */
+  /**
+   * Uses the default JVM flags and settings.
+   */
   Contenders(Setup setup) {
     this(setup, RocketMqProcess.Kind.BROKER, ServerFlags.broker(), List.of());
   }
@@ -32,7 +32,9 @@ record Contenders(
     void on(Target target) throws Exception;
   }
 
-  /** Measures one after the other: the server that runs already, or ours and then RocketMQ. */
+  /**
+   * Measures the server that is already running, or else EscrowMQ followed by RocketMQ.
+   */
   void measure(Measuring measuring) throws Exception {
     measureOurs(measuring);
     if (hasRocketMq() && !setup.options().containsKey("address")) {
@@ -40,7 +42,9 @@ record Contenders(
     }
   }
 
-  /** The same without RocketMQ. */
+  /**
+   * Like {@link #measure}, but without RocketMQ.
+   */
   void measureOurs(Measuring measuring) throws Exception {
     String address = setup.options().get("address");
     if (address != null) {
@@ -50,13 +54,17 @@ record Contenders(
     withOurs(measuring);
   }
 
-  /** A measurement of servers that run at the same time, ours first. */
+  /**
+   * A measurement of servers that run at the same time. EscrowMQ is the first target.
+   */
   @FunctionalInterface
   interface Comparing {
     void on(List<Target> targets) throws Exception;
   }
 
-  /** Starts ours, and RocketMQ if its jars are there, so that both are measured in turns. */
+  /**
+   * Starts EscrowMQ and, if its jars are given, RocketMQ, so that both can be measured in alternating rounds.
+   */
   void compare(Comparing comparing) throws Exception {
     if (hasRocketMq()) {
       withOurs(ours -> withRocketMq(theirs -> comparing.on(List.of(ours, theirs))));
@@ -101,7 +109,9 @@ record Contenders(
     }
   }
 
-  /** Removes what a server has written, gigabytes a minute, once it has ended. */
+  /**
+   * Deletes the directory of a server after it has stopped. A server under load writes gigabytes per minute.
+   */
   record Removed(Path home) implements AutoCloseable {
 
     @Override

@@ -19,8 +19,7 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 
 /**
- * How late a consumer of the official client gets messages with a delivery time, at a steady rate
- * of due messages, while many others wait for hours. Both clocks are this machine's.
+ * Measures how late a consumer of the official client receives delayed messages that become due at a steady rate, while many other messages are pending for hours. Due times and arrival times both use this machine's clock.
  */
 record DelayBenchmark(Setup setup) {
 
@@ -54,7 +53,9 @@ record DelayBenchmark(Setup setup) {
     }
   }
 
-  /** Messages that are due in an hour at the earliest. */
+  /**
+   * Sends the pending messages, which are due in one hour at the earliest.
+   */
   private void fill(DefaultMQProducer producer, String topic) throws Exception {
     int pending = setup.number("pending", 1_000_000);
     long begin = System.nanoTime();
@@ -75,7 +76,7 @@ record DelayBenchmark(Setup setup) {
       DefaultMQProducer producer, String topic, Arrivals arrivals, Target target) throws Exception {
     int rate = setup.number("rate", 10_000);
     long messages = rate * (WARM_UP_SECONDS + setup.length().toSeconds());
-    // Sent before the first of them is due, so that sending is not measured.
+    // All messages are sent before the first is due, so that sending is not measured.
     long leadMs = 10_000 + messages / 10;
     long firstMs = System.currentTimeMillis() + leadMs;
     arrivals.warmFromMs = firstMs + TimeUnit.SECONDS.toMillis(WARM_UP_SECONDS);
@@ -124,7 +125,9 @@ record DelayBenchmark(Setup setup) {
     return new Message(topic, "tag", new byte[BODY_BYTES]);
   }
 
-  /** What the consumer got. */
+  /**
+   * Statistics of the messages that the consumer received.
+   */
   private static final class Arrivals {
     private final Histogram warmUp = new ConcurrentHistogram(3);
     private final Histogram lateness = new ConcurrentHistogram(3);
@@ -149,7 +152,9 @@ record DelayBenchmark(Setup setup) {
     }
   }
 
-  /** Sends with some messages in flight; closing waits for the last of them. */
+  /**
+   * Sends asynchronously with a bounded number of messages in flight. Closing waits for all outstanding sends.
+   */
   private static final class Sender implements AutoCloseable {
     private final DefaultMQProducer producer;
     private final Semaphore inFlight = new Semaphore(WINDOW);

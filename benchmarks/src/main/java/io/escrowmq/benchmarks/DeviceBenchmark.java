@@ -28,7 +28,9 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Many sessions of MQTT: what an idle one takes, and how soon all are current after an absence. */
+/**
+ * Measures the memory of an idle MQTT session and the time that many sessions need to catch up after being offline.
+ */
 final class DeviceBenchmark {
 
   private static final int WINDOW = 100;
@@ -77,7 +79,9 @@ final class DeviceBenchmark {
     }
   }
 
-  /** Makes connections. */
+  /**
+   * Opens MQTT connections.
+   */
   private record Fleet(SocketFactory sockets, String host, int port) {
 
     Device connect(Greeting greeting) throws IOException {
@@ -88,7 +92,9 @@ final class DeviceBenchmark {
     }
   }
 
-  /** Makes a certificate, adds its settings, and returns what trusts it. */
+  /**
+   * Creates a certificate, adds its server settings and returns a socket factory that trusts it.
+   */
   private static SocketFactory certificate(Path folder, List<String> settings) throws Exception {
     TestCertificates certificates = new TestCertificates(folder);
     X509Certificate _ = certificates.install("devices");
@@ -110,7 +116,9 @@ final class DeviceBenchmark {
     Device of(int number) throws IOException;
   }
 
-  /** The task for each number, each on a thread of its own, so many at a time. */
+  /**
+   * Runs the task for each number in the range, each on its own virtual thread, with the given maximum concurrency.
+   */
   private static List<Device> each(int from, int to, int atOnce, Task task) throws Exception {
     Semaphore room = new Semaphore(atOnce);
     List<Future<Device>> all = new ArrayList<>();
@@ -135,7 +143,9 @@ final class DeviceBenchmark {
     return devices;
   }
 
-  /** A tenth comes first: what is loaded and compiled once is no part of a session. */
+  /**
+   * Measures the memory per idle session. An extra tenth of the sessions connects first, so that one-time class loading and compilation are not attributed to sessions.
+   */
   private void idle(ServerProcess server, Fleet fleet, String how) throws Exception {
     Task subscribe =
         number -> {
@@ -206,7 +216,9 @@ final class DeviceBenchmark {
     return new String(process.getInputStream().readAllBytes(), UTF_8);
   }
 
-  /** The heap is the process's from its start, so all that this grows by is beside it. */
+  /**
+   * Returns the resident set size. The whole heap is resident from the start, so any growth is off-heap memory.
+   */
   private static long residentKiB(ServerProcess server) throws IOException {
     String status = Files.readString(Path.of("/proc", Long.toString(server.pid()), "status"));
     return Long.parseLong(RESIDENT.matcher(status).results().findFirst().orElseThrow().group(1));

@@ -19,8 +19,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 
 /**
- * What it costs an application to enqueue a message in its own transaction, in turns with the same
- * transactions without, and how soon the official client has the message.
+ * Measures the cost of enqueuing a message in an application's own transaction, alternating with the same transactions without a message, and the latency until the official client receives the message.
  */
 record EnqueueBenchmark(Setup setup, int turns) {
 
@@ -64,7 +63,9 @@ record EnqueueBenchmark(Setup setup, int turns) {
             "--escrowmq.intake.bank.schema=bank"));
   }
 
-  /** One way to transfer, and its turns. */
+  /**
+   * A variant of the transfer and its measured rounds.
+   */
   private record Kind(String name, String enqueue, Turns taken) {}
 
   private void rates(BankLoad load) throws Exception {
@@ -95,7 +96,9 @@ record EnqueueBenchmark(Setup setup, int turns) {
     setup.print("  at most %d rows waited at the end of a turn%n", left);
   }
 
-  /** No turn pays for what another one left. */
+  /**
+   * Empties the intake tables so that no round pays for rows left by another.
+   */
   private static void tidy(BankLoad load) throws SQLException {
     load.execute("truncate unmoved.escrow_intake, calling.escrow_intake");
     while (load.count("bank.escrow_intake") > 0) {
@@ -124,7 +127,7 @@ record EnqueueBenchmark(Setup setup, int turns) {
             });
     consumer.start();
     try {
-      // Twice with a server that sleeps: on a new one much of the time goes to code that the
+      // Measure the idle server twice: on a new server, much of the time is spent in code that the
       // JVM has not compiled yet.
       Duration rare = Duration.ofSeconds(5L * turns);
       paced(load, received, 2, Duration.ofSeconds(5));
@@ -138,7 +141,9 @@ record EnqueueBenchmark(Setup setup, int turns) {
     }
   }
 
-  /** Prints what was seen, and begins again. */
+  /**
+   * Prints the recorded latencies and resets the histogram.
+   */
   private void print(String rate, long sent, Histogram seen) {
     setup.print(
         "transaction begun to the client's listener, %-26s %6d messages  p50 %7.2f  p99 %7.2f  max %7.2f ms%n",
@@ -150,7 +155,9 @@ record EnqueueBenchmark(Setup setup, int turns) {
     seen.reset();
   }
 
-  /** Sends at a rate and waits for the last; the message says when its transaction was begun. */
+  /**
+   * Sends at the given rate and waits for the last message. Each message carries the start time of its transaction.
+   */
   private static long paced(BankLoad load, AtomicLong received, double rate, Duration length)
       throws SQLException {
     long begin = System.nanoTime();
@@ -170,7 +177,7 @@ record EnqueueBenchmark(Setup setup, int turns) {
     }
     if (received.get() - before != sent) {
       throw new IllegalStateException(
-          sent + " were enqueued and " + (received.get() - before) + " came");
+          sent + " messages were enqueued but " + (received.get() - before) + " were received");
     }
     return sent;
   }

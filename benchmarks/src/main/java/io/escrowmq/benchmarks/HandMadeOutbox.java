@@ -11,16 +11,16 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * An outbox as applications have it that wrote one themselves: a table, and a thread that looks
- * into it, sends the rows with the official client and deletes them. Written with care: it sends up
- * to 500 in one request.
+ * A typical hand-written outbox: a table and a thread that polls it, sends the rows with the official client and deletes them. It is reasonably optimised and sends up to 500 rows per request.
  */
 final class HandMadeOutbox implements AutoCloseable {
 
   private static final int ROWS = 500;
   private static final long PAUSE_NS = 5_000_000;
 
-  /** After a second without a row: nobody else's turn pays for it. */
+  /**
+   * The poll interval after one second without a row, so that polling does not slow the rounds of other variants.
+   */
   private static final long LONG_PAUSE_NS = 100_000_000;
 
   private static final int LOOKS = 200;
@@ -45,16 +45,20 @@ final class HandMadeOutbox implements AutoCloseable {
     poller = Thread.ofPlatform().name("outbox").start(this::poll);
   }
 
-  /** Within the application's transaction. */
+  /**
+   * Inserts a message in the application's transaction.
+   */
   void add(String topic, byte[] body) {
     sql.update("insert into outbox (topic, body) values (?, ?)", topic, body);
   }
 
-  /** Whether everything is sent. */
+  /**
+   * Returns whether all messages have been sent.
+   */
   boolean isEmpty() {
     Exception trouble = failure;
     if (trouble != null) {
-      throw new IllegalStateException("the outbox does not send", trouble);
+      throw new IllegalStateException("the outbox poller failed", trouble);
     }
     return Boolean.TRUE.equals(
         sql.queryForObject("select not exists (select 1 from outbox)", Boolean.class));
@@ -72,7 +76,7 @@ final class HandMadeOutbox implements AutoCloseable {
           looksInVain = 0;
         }
       }
-    } catch (RuntimeException e) { // told by whoever waits for the messages
+    } catch (RuntimeException e) { // reported by the thread that waits for the messages
       failure = e;
     }
   }
@@ -88,8 +92,8 @@ final class HandMadeOutbox implements AutoCloseable {
     }
     try {
       producer.send(rows.stream().map(Row::message).toList());
-    } catch (Exception e) { // the official client throws four unrelated kinds
-      throw new IllegalStateException("not sent", e);
+    } catch (Exception e) { // the official client throws four unrelated exception types
+      throw new IllegalStateException("failed to send the outbox rows", e);
     }
     List<Object[]> ids = new ArrayList<>();
     rows.forEach(row -> ids.add(new Object[] {row.id()}));

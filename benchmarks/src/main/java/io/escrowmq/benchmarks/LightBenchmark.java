@@ -11,21 +11,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What many connected gRPC clients cost a server, and how long a message takes from one to another
- * meanwhile, beside the proxy of Apache RocketMQ. Both servers run all the time and are measured in
- * turns; who is not measured stands still.
+ * Measures the memory cost of many connected gRPC clients and the end-to-end latency while they are connected, compared with the proxy of Apache RocketMQ. Both servers stay up and are measured in alternating rounds; the server that is not being measured is suspended.
  */
 record LightBenchmark(Setup setup, int turns, int rate, int clients, boolean encrypted) {
 
   private static final int WARM_UP_TURNS = 2;
 
-  /** Connected before memory is looked at: with the first ones comes what a server needs once. */
+  /**
+   * The number of clients that connect before memory is sampled. The first clients trigger the server's one-time allocations.
+   */
   private static final int FIRST_CLIENTS = 100;
 
-  /** Beside those that are counted: a load's own, and the one for questions. */
+  /**
+   * Headroom for connections that are not counted: those of the load and the one for single requests.
+   */
   private static final int OTHER_CONNECTIONS = 100;
 
-  /** After a pause, before the turn: what was due meanwhile is made up for, and not measured. */
+  /**
+   * The unmeasured time between resuming a server and the start of its round, in which the server catches up on overdue work.
+   */
   private static final Duration RUN_UP = Duration.ofSeconds(2);
 
   LightBenchmark(Setup setup) {
@@ -38,7 +42,8 @@ record LightBenchmark(Setup setup, int turns, int rate, int clients, boolean enc
   }
 
   void run() throws Exception {
-    // Before the client's first class is loaded: it would write its log to the user's home.
+    // Set before the first client class is loaded; otherwise the client writes its log to the
+    // user's home directory.
     System.setProperty("rocketmq.log.root", setup.directory().resolve("client-logs").toString());
     int connections = FIRST_CLIENTS + clients + OTHER_CONNECTIONS;
     Contenders contenders =
@@ -86,7 +91,9 @@ record LightBenchmark(Setup setup, int turns, int rate, int clients, boolean enc
     }
   }
 
-  /** The turns of one server. */
+  /**
+   * The rounds of one server.
+   */
   private final class Series {
 
     private final Target target;

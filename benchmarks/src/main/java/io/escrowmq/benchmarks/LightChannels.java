@@ -21,12 +21,16 @@ import org.apache.rocketmq.shaded.io.grpc.netty.shaded.io.netty.handler.ssl.util
 import org.apache.rocketmq.shaded.io.grpc.stub.MetadataUtils;
 import org.apache.rocketmq.shaded.io.grpc.stub.StreamObserver;
 
-/** Connections that speak RocketMQ's gRPC protocol, by what the official client has inside. */
+/**
+ * Opens connections that use RocketMQ's gRPC protocol, with the stubs that are bundled in the official client.
+ */
 final class LightChannels {
 
   static final Duration LONG_POLL = Duration.newBuilder().setSeconds(20).build();
 
-  /** Longer than a long poll and the pause of a server that is not measured. */
+  /**
+   * Longer than a long poll plus the time for which a server is suspended while it is not being measured.
+   */
   private static final int DEADLINE_SECONDS = 120;
 
   private final String address;
@@ -46,14 +50,18 @@ final class LightChannels {
     return address;
   }
 
-  /** For single questions, all on one connection. */
+  /**
+   * Returns a blocking stub for single requests. All such stubs share one connection.
+   */
   MessagingServiceBlockingStub blocking(String clientId) {
     return MessagingServiceGrpc.newBlockingStub(questions)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers(clientId)))
         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** A connection of its own. */
+  /**
+   * Opens a dedicated connection for a client.
+   */
   Line open(String clientId) {
     return new Line(
         MessagingServiceGrpc.newStub(channel())
@@ -82,7 +90,9 @@ final class LightChannels {
   /** The calls of one client. */
   record Line(MessagingServiceStub stub) {
 
-    /** Opens the stream for settings, which stays open, and says the first thing on it. */
+    /**
+     * Opens the long-lived telemetry stream, which carries the settings, and sends the first command.
+     */
     void telemetry(
         TelemetryCommand first, Consumer<TelemetryCommand> answers, Consumer<Throwable> failure) {
       stub.telemetry(new Answers<>(answers, () -> {}, failure)).onNext(first);

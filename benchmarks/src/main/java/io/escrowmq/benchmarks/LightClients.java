@@ -32,10 +32,7 @@ import org.apache.rocketmq.shaded.com.google.common.net.HostAndPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many consumers for whom there is no message. Each has a connection of its own on which it does
- * what the official client does: it keeps a stream for settings, is heard of every ten seconds, and
- * always waits for messages. 2,000 of the official clients would take a process several threads
- * each. Thread-safe.
+ * Simulates many idle gRPC consumers. Each has its own connection and behaves like the official client: it keeps a telemetry stream open, sends a heartbeat every ten seconds and always has a long poll outstanding. Real official clients would need several threads each, which is too many for 2,000 clients in one process. Thread-safe.
  */
 final class LightClients {
 
@@ -43,7 +40,9 @@ final class LightClients {
   private static final Duration HEARTBEAT = Duration.ofSeconds(10);
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-  /** How many connect at a time: a server's backlog has an end. */
+  /**
+   * The maximum number of clients that connect concurrently, because a server's accept backlog is limited.
+   */
   private static final int BEGINNING = 50;
 
   private final LightChannels channels;
@@ -80,7 +79,9 @@ final class LightClients {
     return Resource.newBuilder().setName(name).build();
   }
 
-  /** Where the server wants its consumers to ask. */
+  /**
+   * Queries the queue that the server assigns to the consumers of a group.
+   */
   private MessageQueue assignment(int group) {
     HostAndPort address = HostAndPort.fromString(channels.address());
     return channels
@@ -101,7 +102,9 @@ final class LightClients {
         .getMessageQueue();
   }
 
-  /** Connects so many more, and waits until the server has heard of each. */
+  /**
+   * Connects the given number of additional consumers and waits until the server has acknowledged a heartbeat from each.
+   */
   void connect(int more) throws InterruptedException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     int all = consumers.size() + more;
@@ -123,7 +126,9 @@ final class LightClients {
     }
   }
 
-  /** One after the other, so that all are heard of within the time. */
+  /**
+   * Sends the heartbeat of the next consumer in round-robin order, paced so that each consumer sends one per heartbeat interval.
+   */
   private void beat() {
     if (!paused) {
       consumers.get(beats.getAndIncrement() % consumers.size()).beat();
@@ -132,7 +137,9 @@ final class LightClients {
         clock.schedule(this::beat, HEARTBEAT.toNanos() / consumers.size(), TimeUnit.NANOSECONDS);
   }
 
-  /** While the server stands still, nothing more is said to it. */
+  /**
+   * Stops sending requests while the server is suspended.
+   */
   void pause() {
     paused = true;
   }
@@ -142,11 +149,13 @@ final class LightClients {
     consumers.forEach(Consumer::receiveAgain);
   }
 
-  /** Throws if the server has refused any of them since they are connected. */
+  /**
+   * Throws if a request of any connected consumer was rejected or failed.
+   */
   void check() {
     String why = refusal.get();
     if (why != null) {
-      throw new IllegalStateException("a connected client was refused: " + why);
+      throw new IllegalStateException("a request of a connected client failed: " + why);
     }
   }
 
@@ -156,7 +165,9 @@ final class LightClients {
     }
   }
 
-  /** One connection. */
+  /**
+   * A simulated consumer with its own connection.
+   */
   private final class Consumer {
 
     private final LightChannels.Line line;
@@ -226,7 +237,8 @@ final class LightClients {
           () -> {
             idle = true;
             if (!paused) {
-              // The official client asks again at once; a server that answers at once is let off.
+              // The official client polls again immediately. The short delay spares a server that
+              // responds immediately.
               var _ = clock.schedule(this::receiveAgain, 100, TimeUnit.MILLISECONDS);
             }
           },

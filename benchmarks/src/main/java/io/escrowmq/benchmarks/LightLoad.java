@@ -24,10 +24,7 @@ import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
 
 /**
- * Messages at a steady rate through the official gRPC client, from a producer to a push consumer.
- * Each is sent when it is due, whether or not the ones before it have arrived, and its time counts
- * from then: a server that stops for a moment delays all messages of that moment, not just one. For
- * one thread.
+ * Sends messages at a steady rate through the official gRPC client, from a producer to a push consumer. Each message is sent when it is due, whether or not earlier messages have arrived, and its latency is measured from the due time. A brief server stall therefore affects all messages due during the stall, not just one. Not thread-safe.
  */
 final class LightLoad implements AutoCloseable {
 
@@ -39,7 +36,9 @@ final class LightLoad implements AutoCloseable {
   private final Producer producer;
   private final PushConsumer consumer;
 
-  /** When the messages that have not arrived were due. */
+  /**
+   * The due times of the messages that have not arrived yet.
+   */
   private final Set<Long> underWay = ConcurrentHashMap.newKeySet();
 
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
@@ -71,7 +70,7 @@ final class LightLoad implements AutoCloseable {
   }
 
   /**
-   * Sends for this time, waits until the last message has arrived, and tells how long each took.
+   * Sends for the given duration, waits until the last message has arrived and returns the latencies.
    */
   Measurement send(Duration length) throws Exception {
     Histogram own = new ConcurrentHistogram(3);
@@ -102,7 +101,7 @@ final class LightLoad implements AutoCloseable {
 
   private ConsumeResult arrived(MessageView message) {
     long dueNanos = message.getBody().getLong(0);
-    // The message that made the topic is none, and one that comes again has arrived before.
+    // Ignore the message that created the topic and any redelivered message.
     if (underWay.remove(dueNanos)) {
       latency.recordValue(System.nanoTime() - dueNanos);
     }
@@ -114,7 +113,7 @@ final class LightLoad implements AutoCloseable {
     while (!underWay.isEmpty()) {
       Throwable failure = failures.peek();
       if (failure != null) {
-        throw new IllegalStateException("a message was not sent", failure);
+        throw new IllegalStateException("failed to send a message", failure);
       }
       if (System.nanoTime() > deadline) {
         throw new IllegalStateException(

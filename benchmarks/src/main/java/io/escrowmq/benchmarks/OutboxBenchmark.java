@@ -30,8 +30,7 @@ import org.springframework.messaging.converter.ByteArrayMessageConverter;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * What a message costs a Spring application in its transactions on PostgreSQL, in turns: without
- * one, sent as the starter does, and with an outbox that somebody wrote by hand.
+ * Measures the cost of a message in a Spring application's PostgreSQL transactions. The variants run in alternating rounds: no message, a message sent by the starter, and a hand-written outbox.
  */
 record OutboxBenchmark(Setup setup, int turns) {
 
@@ -47,10 +46,9 @@ record OutboxBenchmark(Setup setup, int turns) {
   }
 
   /**
-   * A way to send.
-   *
-   * @param message within a transaction
-   * @param done whether the server has all messages
+   * A variant of sending.
+   * @param message sends a message within a transaction
+   * @param done whether the server has received all messages
    */
   private record Way(
       String name, Runnable message, BooleanSupplier done, Turns taken, List<ProcessorTime> used) {
@@ -156,7 +154,9 @@ record OutboxBenchmark(Setup setup, int turns) {
     sql.update("insert into payment (account, cents) values (?, 1)", account);
   }
 
-  /** As fast as they go; it is over when the server has the last message. */
+  /**
+   * Runs transactions at the maximum rate. The measurement ends when the server has received the last message.
+   */
   private static Measurement transactions(Way way, Runnable transaction) throws Exception {
     long begin = System.nanoTime();
     Measurement load =

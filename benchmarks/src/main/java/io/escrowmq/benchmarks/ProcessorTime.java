@@ -6,9 +6,8 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /**
- * Processor time that an application, its database and the server have used.
- *
- * @param application this process
+ * The CPU time used by an application, its database and the server.
+ * @param application the CPU time of this process
  */
 record ProcessorTime(Duration application, Duration database, Duration server) {
 
@@ -16,9 +15,8 @@ record ProcessorTime(Duration application, Duration database, Duration server) {
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
   /**
-   * So far.
-   *
-   * @param database its first process, whose children serve connections
+   * Returns the CPU time used so far.
+   * @param database the parent process of the database, whose children serve the connections
    */
   static ProcessorTime now(ProcessHandle database, ServerProcess server) {
     return new ProcessorTime(

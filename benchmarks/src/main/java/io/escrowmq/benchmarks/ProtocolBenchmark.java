@@ -17,8 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Sends over HTTP or MQTT beside sends of the remoting protocol: the same messages to the same
- * server, in turns, over as many connections that each wait for their answer.
+ * Compares sends over HTTP or MQTT with sends over the remoting protocol. Both send the same messages to the same server in alternating rounds, on the same number of connections, each of which waits for its response.
  */
 final class ProtocolBenchmark {
 
@@ -33,7 +32,9 @@ final class ProtocolBenchmark {
   private final String durability;
   private final PrintStream out;
 
-  /** Whose sends are compared. */
+  /**
+   * The protocol that is compared with the remoting protocol.
+   */
   enum Other {
     HTTP("httpMessages", 0.5),
     MQTT("mqtt", 0.8);
@@ -108,7 +109,9 @@ final class ProtocolBenchmark {
     return Integer.parseInt(address.substring(address.indexOf(':') + 1));
   }
 
-  /** The turns of one protocol. */
+  /**
+   * The rounds of one protocol.
+   */
   private static final class Series implements AutoCloseable {
 
     private final String name;
@@ -132,7 +135,9 @@ final class ProtocolBenchmark {
       }
     }
 
-    /** There are as many as threads. */
+    /**
+     * Sends on a free connection. There are as many connections as threads, so one is always free.
+     */
     private static int send(Queue<RequestLine> free) throws IOException {
       RequestLine line = free.remove();
       int sent = line.send();

@@ -14,9 +14,7 @@ import java.nio.ByteBuffer;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
 /**
- * A connection that sends the same message again and again, and waits for each answer. The request
- * is written beforehand, so that the client takes as little of the processors in every protocol.
- * For one thread at a time.
+ * A connection that repeatedly sends the same message and waits for each response. The request is encoded in advance, so that the client uses equally little CPU for every protocol. Must be used by one thread at a time.
  */
 final class RequestLine implements AutoCloseable {
 
@@ -37,7 +35,9 @@ final class RequestLine implements AutoCloseable {
     this.protocol = protocol;
   }
 
-  /** How answers look. */
+  /**
+   * The response format of each protocol.
+   */
   private enum Protocol {
     HTTP {
       @Override
@@ -63,7 +63,7 @@ final class RequestLine implements AutoCloseable {
         return count < 2 ? Integer.MAX_VALUE : 2 + bytes[1];
       }
 
-      /* A CONNACK or a PUBACK that says yes. */
+      /* A CONNACK or PUBACK that reports success. */
       @Override
       boolean isAccepted(String answer) {
         return answer.equals(" \2\0\0") || answer.equals("@\2\0\1");
@@ -83,13 +83,17 @@ final class RequestLine implements AutoCloseable {
       }
     };
 
-    /** Bytes of an answer that has begun like this; more than there can be if it is not known. */
+    /**
+     * Returns the total length of the response that starts with the given bytes, or {@link Integer#MAX_VALUE} if the length is not known yet.
+     */
     abstract int length(byte[] bytes, int count);
 
     abstract boolean isAccepted(String answer);
   }
 
-  /** One that speaks HTTP/1.1, with the headers that curl sends. */
+  /**
+   * Opens an HTTP/1.1 connection that sends the same headers as curl.
+   */
   static RequestLine http(int port, String topic) throws IOException {
     String head =
         String.join(
@@ -109,7 +113,9 @@ final class RequestLine implements AutoCloseable {
     return new RequestLine(port, request, Protocol.HTTP);
   }
 
-  /** One that speaks MQTT 3.1.1 with QoS 1; it has a path of its own below the topic. */
+  /**
+   * Opens an MQTT 3.1.1 connection that publishes with QoS 1 to its own path below the topic.
+   */
   static RequestLine mqtt(int port, String topic, int number) throws IOException {
     byte[] request =
         Wire.packet(0x32, topic + "/" + number, (short) 1, new byte[OfficialProducers.BODY_BYTES]);
@@ -119,9 +125,8 @@ final class RequestLine implements AutoCloseable {
   }
 
   /**
-   * One that speaks the remoting protocol, as RocketMQ's clients do.
-   *
-   * @param queue of the topic, which has to exist
+   * Opens a connection that uses the remoting protocol, as RocketMQ clients do.
+   * @param queue a queue of the topic, which must exist
    */
   static RequestLine remoting(int port, String topic, int queue) throws IOException {
     RemotingCommand command = RemotingCommand.createRequestCommand(SEND_MESSAGE, null);
@@ -156,7 +161,7 @@ final class RequestLine implements AutoCloseable {
     while (count < protocol.length(answer, count)) {
       int more = in.read(answer, count, answer.length - count);
       if (more <= 0) {
-        throw new EOFException("the server hung up");
+        throw new EOFException("the server closed the connection");
       }
       count += more;
     }

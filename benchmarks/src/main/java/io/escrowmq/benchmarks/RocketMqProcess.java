@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Apache RocketMQ as child processes, to be measured beside us: a name server and one broker, which
- * may have its gRPC proxy inside, from a folder that holds the jars of {@code rocketmq-namesrv},
- * {@code rocketmq-broker} and {@code rocketmq-proxy}. Not thread-safe.
+ * Runs Apache RocketMQ as child processes for comparison: a name server and one broker, optionally with an embedded gRPC proxy. They are started from a directory that holds the jars of {@code rocketmq-namesrv}, {@code rocketmq-broker} and {@code rocketmq-proxy}. Not thread-safe.
  */
 final class RocketMqProcess implements AutoCloseable {
 
   private static final Duration START_DEADLINE = Duration.ofSeconds(90);
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(30);
 
-  /** What its start script opens, as far as a JDK 17 or newer wants it. */
+  /**
+   * The module access flags from RocketMQ's start script that JDK 17 and later require.
+   */
   private static final List<String> ACCESS =
       List.of(
           "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
@@ -37,23 +37,18 @@ final class RocketMqProcess implements AutoCloseable {
   private final int nameServerPort;
   private final int grpcPort;
 
-  /** What the broker's process is: with the proxy inside, gRPC clients reach it too. */
+  /**
+   * The kind of broker process. With the embedded proxy, it also serves gRPC clients.
+   */
   enum Kind {
     BROKER,
     BROKER_WITH_PROXY
   }
 
   /**
-   * Starts it and waits until both accept connections.
-   *
-   * @param flags of the broker's JVM
-   * @param synced true: a send is acknowledged after its flush (SYNC_FLUSH), else before it
-   *     (ASYNC_FLUSH, its default). All else is its default too, except that it queues a send for
-   *     up to 5 s, as we do, where it would refuse it after 200 ms, that it has our JVM flags, that
-   *     a thread of version 5.5.0, which spins once transactions pause for the length of its
-   *     batches (apache/rocketmq issue 10966), does so after 30 s instead of 3, and that it asks
-   *     for missing decisions after 10 minutes instead of 6 s, so that it need not do it while
-   *     other things are measured.
+   * Starts the name server and the broker and waits until both accept connections. <p>RocketMQ runs with its defaults, with four exceptions. It queues a send for up to 5 s, as EscrowMQ does, instead of rejecting it after 200 ms. It has the same JVM flags as EscrowMQ. A thread in version 5.5.0 that spins once transactions pause for its batch interval (apache/rocketmq issue 10966) does so after 30 s instead of 3 s. Check-backs start after 10 minutes instead of 6 s, so that they do not run during other measurements.
+   * @param flags the flags of the broker's JVM
+   * @param synced true to acknowledge a send after the flush (SYNC_FLUSH), false to acknowledge it before (ASYNC_FLUSH, RocketMQ's default)
    */
   RocketMqProcess(Path jars, Path home, boolean synced, Kind kind, List<String> flags)
       throws Exception {
@@ -101,8 +96,7 @@ final class RocketMqProcess implements AutoCloseable {
   }
 
   /**
-   * What {@code mqbroker --enable-proxy} starts. All settings of the proxy are its defaults, but
-   * for ports and the address that it tells its clients.
+   * Starts the same process as {@code mqbroker --enable-proxy}. The proxy uses its default settings, except for the ports and the advertised address.
    */
   private void startWithProxy(Path broker, List<String> flags) throws Exception {
     Path proxy = home.resolve("rmq-proxy.json");
@@ -126,17 +120,23 @@ final class RocketMqProcess implements AutoCloseable {
     awaitPort(grpcPort);
   }
 
-  /** What clients are configured with. */
+  /**
+   * Returns the name server address for clients.
+   */
   String nameServer() {
     return "127.0.0.1:" + nameServerPort;
   }
 
-  /** Where gRPC clients connect to, if the proxy was asked for. */
+  /**
+   * Returns the address for gRPC clients, which is served only if the proxy was requested.
+   */
   String grpc() {
     return "127.0.0.1:" + grpcPort;
   }
 
-  /** Number of the broker's process. */
+  /**
+   * Returns the process ID of the broker.
+   */
   long pid() {
     return processes.getLast().pid();
   }
@@ -190,7 +190,7 @@ final class RocketMqProcess implements AutoCloseable {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 200);
       return true;
     } catch (IOException e) {
-      // Not there yet: the caller tries again until its deadline.
+      // Not listening yet; the caller retries until its deadline.
       return false;
     }
   }

@@ -27,8 +27,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Sagas of three steps, each an update in PostgreSQL, from the start until the application hears of
- * the end. Both servers and the database sync. Processor time is that of the whole machine.
+ * Measures sagas of three steps, each an update in PostgreSQL, from the start until the application is notified of the end. Both servers and the database sync to disk. CPU time is measured for the whole machine.
  */
 record SagaBenchmark(Setup setup) {
   static final int ACCOUNTS = 10_000;
@@ -36,12 +35,18 @@ record SagaBenchmark(Setup setup) {
   private static final Duration WARMING = Duration.ofSeconds(30);
   private static final int WARMING_THREADS = 16;
 
-  /** Of /proc/stat. */
+  /**
+   * The length of a clock tick in /proc/stat.
+   */
   private static final double MS_PER_TICK = 10;
 
-  /** What runs sagas. */
+  /**
+   * A system that runs sagas.
+   */
   interface Contender {
-    /** Each thread starts a saga when its last one has ended. */
+    /**
+     * Runs sagas for the given duration. Each thread starts a new saga when its previous saga has ended.
+     */
     Run run(int threads, Duration length) throws Exception;
   }
 
@@ -49,7 +54,9 @@ record SagaBenchmark(Setup setup) {
 
   private record Figures(double perSecond, double medianMs, double processorMs) {}
 
-  /** A contender, with the database in which its sagas have booked. */
+  /**
+   * A system under test, with the database that its sagas update.
+   */
   private record Entry(String name, Contender contender, String database, LongAdder sagas) {
     Entry(String name, Contender contender, String database) {
       this(name, contender, database, new LongAdder());
@@ -136,13 +143,17 @@ record SagaBenchmark(Setup setup) {
         (busyTicks() - ticks) * MS_PER_TICK / run.sagas());
   }
 
-  /** User, nice, system, and interrupts of both kinds. */
+  /**
+   * Returns the sum of user, nice, system, irq and softirq ticks.
+   */
   private static long busyTicks() throws IOException {
     String[] all = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
     return IntStream.of(1, 2, 3, 6, 7).mapToLong(column -> Long.parseLong(all[column])).sum();
   }
 
-  /** Nobody serves the steps of these sagas. */
+  /**
+   * Measures a restart with many open sagas. No worker serves the steps of these sagas.
+   */
   private void restart(int open) {
     if (open == 0) {
       return;
@@ -176,7 +187,7 @@ record SagaBenchmark(Setup setup) {
     long deadline = System.nanoTime() + Duration.ofMinutes(30).toNanos();
     while (!server.get("/api/v1/sagas?saga=three&key=" + key).contains("RUNNING")) {
       if (System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException(open + " sagas do not begin: " + server.logTail());
+        throw new IllegalStateException(open + " sagas did not start in time: " + server.logTail());
       }
       LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
     }
@@ -204,7 +215,7 @@ record SagaBenchmark(Setup setup) {
         ResultSet sum = statement.executeQuery("select sum(booked) from account")) {
       if (!sum.next() || sum.getLong(1) != 3 * sagas) {
         throw new IllegalStateException(
-            sagas + " sagas have booked " + sum.getLong(1) + " times in " + url);
+            sagas + " sagas made " + sum.getLong(1) + " bookings instead of three each in " + url);
       }
     }
   }

@@ -57,9 +57,8 @@ final class SagaLoad implements SagaBenchmark.Contender, AutoCloseable {
   private final Saga<Integer> saga;
 
   /**
-   * Serves at once.
-   *
-   * @param fenced false for the very steps that Seata gets: nothing keeps one from running twice
+   * Starts serving the steps immediately.
+   * @param fenced false for the same steps that Seata runs, which have no protection against duplicate execution
    */
   SagaLoad(String nameServer, String url, boolean fenced) {
     saga = fenced ? FENCED : BARE;

@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Seata's server, which keeps its sessions in a file and syncs it, and an application with its
- * state machine.
+ * Runs the Seata server, which stores its sessions in a synced file, and an application with Seata's state machine.
  */
 final class SeataProcesses implements SagaBenchmark.Contender, AutoCloseable {
   private static final Duration START_PATIENCE = Duration.ofMinutes(2);
@@ -85,7 +84,7 @@ final class SeataProcesses implements SagaBenchmark.Contender, AutoCloseable {
     while (!Files.readString(log, StandardCharsets.ISO_8859_1).contains("seata server started")) {
       if (server.waitFor(200, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
         server.destroyForcibly();
-        throw new IOException("Seata's server does not start; see " + log);
+        throw new IOException("the Seata server did not start; see " + log);
       }
     }
   }
@@ -100,7 +99,7 @@ final class SeataProcesses implements SagaBenchmark.Contender, AutoCloseable {
             .lines()
             .filter(line -> line.startsWith(RESULT))
             .findFirst()
-            .orElseThrow(() -> new IOException("Seata's application has ended; see " + folder))
+            .orElseThrow(() -> new IOException("the Seata application has exited; see " + folder))
             .split(" ", -1);
     return new SagaBenchmark.Run(Long.parseLong(words[1]), Long.parseLong(words[2]));
   }

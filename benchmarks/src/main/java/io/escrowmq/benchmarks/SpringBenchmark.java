@@ -21,9 +21,7 @@ import org.springframework.messaging.converter.ByteArrayMessageConverter;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * What the Spring template costs: processor time of this process for a send, in turns with the
- * official client, its threads, and how long an application waits for its first messages: those are
- * the first of a server that has just started, too.
+ * Measures the overhead of the Spring template: the CPU time of this process per send compared with the official client, the threads that the template starts, and the latency of an application's first messages. Those messages are also the first that the newly started server receives.
  */
 record SpringBenchmark(Setup setup) {
 
@@ -33,7 +31,9 @@ record SpringBenchmark(Setup setup) {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-  /** Something that sends a message. */
+  /**
+   * Sends one message.
+   */
   @FunctionalInterface
   private interface Sender {
     void send() throws Exception;

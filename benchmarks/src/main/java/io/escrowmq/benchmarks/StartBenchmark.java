@@ -10,7 +10,9 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.message.Message;
 
-/** How long a server takes from its start to its first accepted message. */
+/**
+ * Measures the time from the start of a server to its first accepted message.
+ */
 record StartBenchmark(Setup setup) {
 
   private static final int BODY_BYTES = 64 * 1024;
@@ -55,7 +57,7 @@ record StartBenchmark(Setup setup) {
       return producer.send(new Message("start", new byte[100])).getSendStatus()
           == SendStatus.SEND_OK;
     } catch (Exception e) {
-      // Not accepted yet: the caller counts the time until it is.
+      // Not accepted yet; the caller retries and measures the time until it is.
       return false;
     }
   }

@@ -13,17 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Transactional sends beside plain ones, and beside Apache RocketMQ's, through the official client.
- * Both servers run all the time and everything is measured in turns, so that a machine that becomes
- * slower or faster meanwhile changes all figures alike; the ratios are medians over the turns. Who
- * is not measured stands still, because decisions are sent one way and a broker may go on with them
- * for seconds.
+ * Compares transactional sends with plain sends and with Apache RocketMQ, using the official client. Both servers stay up and everything is measured in alternating rounds, so that changes in machine speed affect all results equally. The ratios are medians over the rounds. The server that is not being measured is suspended, because transaction decisions are one-way requests that a broker may keep processing for seconds.
  */
 record TransactionBenchmark(Setup setup, int turns) {
 
   private static final int WARM_UP_TURNS = 3;
 
-  /** A server is quiet when it uses so little CPU time of each sample. */
+  /**
+   * A server counts as idle when it uses at most this much CPU time in one sampling interval.
+   */
   private static final Duration QUIET = Duration.ofMillis(20);
 
   private static final Duration SAMPLE = Duration.ofMillis(200);
@@ -50,7 +48,9 @@ record TransactionBenchmark(Setup setup, int turns) {
         });
   }
 
-  /** What one server does. */
+  /**
+   * The plain and the transactional series of one server.
+   */
   private record Both(Series plain, Series transactional) {}
 
   private void measure(List<OfficialProducers> producers, int threads) throws Exception {
@@ -90,7 +90,9 @@ record TransactionBenchmark(Setup setup, int turns) {
     setup.print("%.2f times: %s, over %s%n", ratio, one.name, other.name);
   }
 
-  /** The turns of one kind of send on one server. */
+  /**
+   * The rounds of one kind of send on one server.
+   */
   private static final class Series {
 
     private final String name;
@@ -110,7 +112,9 @@ record TransactionBenchmark(Setup setup, int turns) {
       this.inTransaction = inTransaction;
     }
 
-    /** Takes a turn on a topic of its own, so that late decisions of earlier turns do not count. */
+    /**
+     * Runs one round on a new topic, so that late decisions from earlier rounds are not counted.
+     */
     void turn(ClientLoad load, int threads, boolean counts) throws Exception {
       String topic = "bench-" + System.nanoTime();
       long visibleBefore = producers.create(topic);
@@ -133,8 +137,7 @@ record TransactionBenchmark(Setup setup, int turns) {
     }
 
     /**
-     * Waits until the server has done what was left to do: decisions of transactions are sent one
-     * way, and RocketMQ's broker goes on with them for seconds.
+     * Waits until the server has finished its remaining work. Transaction decisions are one-way requests, and the RocketMQ broker keeps processing them for seconds.
      */
     private void awaitQuiet() throws InterruptedException {
       long deadline = System.nanoTime() + MOST_LEFT.toNanos();

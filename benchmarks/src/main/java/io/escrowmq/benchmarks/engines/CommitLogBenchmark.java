@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
-/** The commitlog engine without network or broker, as ratios to the raw disk in the same run. */
+/**
+ * Measures the commitlog engine without network or broker and reports ratios to the raw disk in the same run.
+ */
 public record CommitLogBenchmark(Setup setup) {
 
   private static final int BODY_BYTES = 1024;
@@ -70,7 +72,7 @@ public record CommitLogBenchmark(Setup setup) {
   }
 
   /**
-   * Keeps {@code window} appends in flight, at most {@code rate} a second (0: as fast as it goes).
+   * Keeps {@code window} appends in flight, at no more than {@code rate} appends per second (0 for unlimited).
    */
   private Measurement measure(Durability durability, int queues, int window, double rate)
       throws Exception {
@@ -92,8 +94,7 @@ public record CommitLogBenchmark(Setup setup) {
   }
 
   /**
-   * Opening after a crash: the store is abandoned without close, so that everything must be
-   * replayed.
+   * Measures crash recovery. The store is abandoned without being closed, so everything must be replayed.
    */
   private void recovery() throws Exception {
     Path crashed = fresh();
@@ -111,7 +112,7 @@ public record CommitLogBenchmark(Setup setup) {
     int ready = child.getInputStream().read();
     child.destroyForcibly().waitFor();
     if (ready < 0) {
-      throw new IllegalStateException("the filling process ended early");
+      throw new IllegalStateException("the process that fills the store exited early");
     }
     long start = System.nanoTime();
     try (Storage storage = open(crashed, Durability.DURABLE)) {
@@ -129,7 +130,9 @@ public record CommitLogBenchmark(Setup setup) {
     return Stores.open("commitlog", store, durability, Map.of());
   }
 
-  /** One for each queue. */
+  /**
+   * Returns one message for each queue.
+   */
   private static Message[] messages(int queues) {
     return IntStream.range(0, queues)
         .mapToObj(i -> message(new QueueId("bench-" + i / 1000, i % 1000)))

@@ -16,9 +16,7 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * The relational engine without network or broker, as ratios to the raw database in the same run:
- * the same rows, one connection each, the same durability, in turns of a second so that both see
- * the same machine.
+ * Measures the JDBC engine without network or broker and reports ratios to the raw database in the same run. Both use the same rows, one connection and the same durability. They alternate in rounds of one second, so that both see the same machine conditions.
  */
 public record JdbcBenchmark(Setup setup, int turns) {
 
@@ -61,7 +59,9 @@ public record JdbcBenchmark(Setup setup, int turns) {
     }
   }
 
-  /** Appends as fast as it goes; the rate without a key. */
+  /**
+   * Measures appends at the maximum rate and returns the rate of messages without a key.
+   */
   private double append(Storage storage, RawDatabase raw) throws Exception {
     Turns bare = new Turns();
     Turns plain = new Turns();
@@ -82,9 +82,7 @@ public record JdbcBenchmark(Setup setup, int turns) {
   }
 
   /**
-   * What an acknowledgement takes at a given rate, beside raw commits of as many rows each: beside
-   * the commit alone, and beside what somebody waits for it who does not stop for a slow one, as
-   * the engine's callers do not.
+   * Measures the acknowledgement latency at a given rate and compares it with raw commits of the same number of rows. There are two baselines: the duration of the commit itself, and the latency from the time at which the commit was due. The latter applies to callers that do not slow down after a slow commit, such as the engine's callers.
    */
   private void halfLoad(Storage storage, RawDatabase raw, double rate) throws Exception {
     Turns bare = new Turns();
@@ -114,7 +112,9 @@ public record JdbcBenchmark(Setup setup, int turns) {
         engine.sum().millis(99) / due.sum().millis(99));
   }
 
-  /** Reads everything from the first queue to the last and again, page by page. */
+  /**
+   * Repeatedly reads all queues from the first to the last, page by page.
+   */
   private void catchUp(Storage storage, RawDatabase raw) throws SQLException {
     Turns bare = new Turns();
     Turns engine = new Turns();

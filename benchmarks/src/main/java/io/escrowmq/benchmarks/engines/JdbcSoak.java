@@ -26,9 +26,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Whether the relational engine keeps its speed for minutes and hours while somebody's session
- * stays idle in a transaction, so that the database cannot clear away any old row version: paced
- * sends and transactions all the time, and once a minute a short burst beside a raw one.
+ * Tests whether the JDBC engine keeps its performance for minutes or hours while another session stays idle in a transaction, which prevents the database from vacuuming old row versions. Sends and transactions run continuously at a fixed rate. Once per minute, a short burst is compared with a burst of raw inserts.
  */
 public record JdbcSoak(Setup setup) {
 
@@ -40,7 +38,9 @@ public record JdbcSoak(Setup setup) {
   private static final int RAW_BATCH = 500;
   private static final Message[] MESSAGES = Stores.messages("soak", Stores.UNIQUE_ID);
 
-  /** Figures of one minute. */
+  /**
+   * The results of one minute.
+   */
   private record Minute(
       Measurement sends,
       Transactions transactions,
@@ -53,7 +53,9 @@ public record JdbcSoak(Setup setup) {
     }
   }
 
-  /** Hold and release, and how long the look for due holds took at worst. */
+  /**
+   * The latency of a hold followed by its release, and the longest duration of a query for due holds.
+   */
   private record Transactions(Histogram latency, double worstDueMs) {
 
     double millis(double percentile) {
@@ -69,7 +71,8 @@ public record JdbcSoak(Setup setup) {
     boolean idle = !setup.option("idle-transaction", "yes").equals("no");
     try (RawDatabase raw = new RawDatabase(url);
         Storage storage =
-            // Without a deadline: a stall of the machine is to be seen, not to end the measurement.
+            // A very long write deadline, so that a machine stall shows in the results instead of
+            // ending the run.
             Stores.open(
                 "jdbc",
                 setup.directory().resolve("jdbc"),
@@ -79,7 +82,7 @@ public record JdbcSoak(Setup setup) {
       setup.print(
           "%njdbc soak on %s%n%.0f sends/s, %.0f transactions/s, %s idle transaction%n",
           raw.version(), SENDS_PER_SECOND, TRANSACTIONS_PER_SECOND, idle ? "with an" : "without");
-      // Compiles what the first minute would be measured with otherwise.
+      // Warm up, so that JIT compilation does not distort the first minute.
       minute(storage, raw, Duration.ofSeconds(20));
       if (idle) {
         other.setAutoCommit(false);
@@ -137,7 +140,9 @@ public record JdbcSoak(Setup setup) {
     return new Minute(sends, decided, commits, bare, burst);
   }
 
-  /** One transaction after the other, each held, then released, at a given pace. */
+  /**
+   * Runs transactions sequentially at a fixed rate. Each holds a message and then releases it.
+   */
   private Transactions transactions(Storage storage, Duration length) {
     Histogram latency = new Histogram(3);
     Message message = MESSAGES[0];
@@ -174,7 +179,9 @@ public record JdbcSoak(Setup setup) {
     }
   }
 
-  /** Row versions that are dead and not cleared away, as the database last counted them. */
+  /**
+   * Returns the numbers of dead row versions that have not been vacuumed, according to the latest database statistics.
+   */
   private static String deadRows(String url) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url)) {
       return RawVendor.ask(

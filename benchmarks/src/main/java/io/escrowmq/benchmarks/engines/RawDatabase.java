@@ -18,9 +18,7 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a database gives to the simplest program on one connection: inserts of many rows like the
- * engine's into a table with the same columns and indexes, a commit after each, and ordered selects
- * of them.
+ * The database baseline: a minimal program on one connection. It inserts batches of rows like the engine's into a table with the same columns and indexes, commits after each batch, and selects the rows in order.
  */
 final class RawDatabase implements AutoCloseable {
 
@@ -29,10 +27,9 @@ final class RawDatabase implements AutoCloseable {
   private static final long PACE_NANOS = 20_000;
 
   /**
-   * A column.
-   *
-   * @param type for which {@link RawVendor} has a name
-   * @param value in the row with this place in its batch; null for a column without values
+   * A column of the table.
+   * @param type a generic type name that {@link RawVendor} maps to an SQL type
+   * @param value returns the value for the row at the given index in its batch; null for a column without values
    */
   private record Column(String name, String type, @Nullable IntFunction<Object> value) {
 
@@ -101,7 +98,9 @@ final class RawDatabase implements AutoCloseable {
     }
   }
 
-  /** Begins again, with an empty table and no tables of the engine, which makes its own. */
+  /**
+   * Resets the schema to an empty baseline table. The engine's tables are dropped; the engine recreates them.
+   */
   void dropAll() throws SQLException {
     try (Statement statement = connection.createStatement()) {
       vendor.dropAll(statement);
@@ -112,7 +111,9 @@ final class RawDatabase implements AutoCloseable {
     position = 0;
   }
 
-  /** Leaves all tables as they are some time after they were written. */
+  /**
+   * Brings all tables into the state that background maintenance would reach some time after the writes.
+   */
   void vacuum() throws SQLException {
     connection.setAutoCommit(true);
     try (Statement statement = connection.createStatement()) {
@@ -122,7 +123,9 @@ final class RawDatabase implements AutoCloseable {
     }
   }
 
-  /** Name, version and the settings that decide what a commit costs. */
+  /**
+   * Returns the product name, the version and the settings that determine the cost of a commit.
+   */
   String version() throws SQLException {
     String version = vendor.version(connection);
     connection.commit();
@@ -130,18 +133,16 @@ final class RawDatabase implements AutoCloseable {
   }
 
   /**
-   * A commit after each batch, over and over.
-   *
-   * @param rate most rows a second; 0 for as fast as it goes
+   * Repeatedly inserts a batch and commits.
+   * @param rate the maximum number of rows per second, or 0 for unlimited
    */
   Measurement insert(int batch, double rate, Duration length) throws SQLException {
     return insert(batch, rate, length, new Histogram(3));
   }
 
   /**
-   * The same, and what one waits whose rows come at that rate whatever the database does.
-   *
-   * @param fromDue where the nanoseconds from the time a commit was due to its end are added
+   * Repeatedly inserts a batch and commits, and also records the latency seen by a caller whose rows arrive at the given rate regardless of the database's speed.
+   * @param fromDue receives the nanoseconds from the time each commit was due until its completion
    */
   Measurement insert(int batch, double rate, Duration length, Histogram fromDue)
       throws SQLException {
@@ -171,7 +172,9 @@ final class RawDatabase implements AutoCloseable {
         columns.stream().map(column -> column.values(batch)).toArray(Object[][]::new));
   }
 
-  /** Reads the rows of a queue in order, page by page, then those of the next; over and over. */
+  /**
+   * Repeatedly reads the queues one after another, each in offset order and page by page.
+   */
   Measurement select(int page, Duration length) throws SQLException {
     connection.setAutoCommit(true);
     Histogram latency = new Histogram(3);

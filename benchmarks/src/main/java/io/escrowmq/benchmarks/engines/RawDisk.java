@@ -10,7 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
-/** What the disk gives to the simplest program: write a block into written space, sync, repeat. */
+/**
+ * The disk baseline: a minimal program that repeatedly writes a block into preallocated space and syncs it.
+ */
 final class RawDisk {
 
   private static final int FILE_BYTES = 256 * 1024 * 1024;
@@ -21,7 +23,9 @@ final class RawDisk {
     this.file = directory.resolve("raw-probe");
   }
 
-  /** Writes blocks of the size, with a sync after each or none at all. */
+  /**
+   * Writes blocks of the given size, either syncing after each block or never.
+   */
   Measurement measure(int blockBytes, boolean sync, Duration length) throws IOException {
     ByteBuffer block = ByteBuffer.allocateDirect(blockBytes);
     try (FileChannel channel =

@@ -9,21 +9,31 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** What {@link RawDatabase} says to each vendor: the fastest way to the same rows. */
+/**
+ * The vendor-specific SQL of {@link RawDatabase}. Each dialect uses the fastest way to write the same rows.
+ */
 public sealed interface RawVendor {
 
-  /** The vendor of a JDBC URL. */
+  /**
+   * Returns the dialect for a JDBC URL.
+   */
   static RawVendor of(String url) {
     return url.startsWith("jdbc:mariadb:") ? new MariaDb() : new Postgres();
   }
 
-  /** The URL with what the insert needs. */
+  /**
+   * Returns the URL with the driver options that the insert requires.
+   */
   String url(String given);
 
-  /** The vendor's name of int, long, name, text or bytes. */
+  /**
+   * Returns the SQL type for one of the generic types int, long, name, text and bytes.
+   */
   String type(String type);
 
-  /** The indexes of {@code raw_message} besides its primary key, and how it keeps bodies. */
+  /**
+   * Creates the secondary indexes of {@code raw_message} and configures how bodies are stored.
+   */
   void addIndexes(Statement statement) throws SQLException;
 
   /** Inserts rows into {@code raw_message}; values are given column by column. */
@@ -32,13 +42,19 @@ public sealed interface RawVendor {
   /** Drops every table of the schema. */
   void dropAll(Statement statement) throws SQLException;
 
-  /** Brings the tables into order, outside a transaction. */
+  /**
+   * Runs table maintenance. Must be called outside a transaction.
+   */
   void vacuum(Statement statement) throws SQLException;
 
-  /** Name, version and the settings that decide what a commit costs. */
+  /**
+   * Returns the product name, the version and the settings that determine the cost of a commit.
+   */
   String version(Connection connection) throws SQLException;
 
-  /** The first value that a query finds. */
+  /**
+   * Returns the first column of the first row of a query.
+   */
   static String ask(Connection connection, String query) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(query)) {
@@ -47,7 +63,9 @@ public sealed interface RawVendor {
     }
   }
 
-  /** PostgreSQL: an insert from arrays, one for each column. */
+  /**
+   * PostgreSQL: inserts from arrays, one per column.
+   */
   record Postgres() implements RawVendor {
 
     @Override
@@ -108,7 +126,9 @@ public sealed interface RawVendor {
     }
   }
 
-  /** MariaDB: the driver's bulk command, faster than statements of many rows. */
+  /**
+   * MariaDB: uses the driver's bulk command, which is faster than multi-row statements.
+   */
   record MariaDb() implements RawVendor {
 
     @Override

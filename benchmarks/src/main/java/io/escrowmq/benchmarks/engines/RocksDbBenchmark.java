@@ -23,9 +23,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The RocksDB engine without network or broker, as a ratio to a bare loop over the same library in
- * the same run: the same rows (a message, and an index entry if it has a unique id), batches of
- * 512, the same durability, in turns of half a second so that both see the same machine.
+ * Measures the RocksDB engine without network or broker and reports the ratio to a plain write loop on the same library in the same run. Both write the same rows (a message, plus an index entry if it has a unique ID) with the same durability; the loop writes batches of 512. They alternate in rounds of half a second, so that both see the same machine conditions.
  */
 public record RocksDbBenchmark(Setup setup) {
 
@@ -73,7 +71,9 @@ public record RocksDbBenchmark(Setup setup) {
     }
   }
 
-  /** A loop that only writes; latencies are per batch. */
+  /**
+   * Measures the baseline, a loop that only writes. Latencies are per batch.
+   */
   private static Measurement bare(
       RocksDB rocks, WriteOptions writing, Message[] messages, boolean indexed)
       throws RocksDBException {

@@ -12,7 +12,9 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.common.sysflag.PullSysFlag;
 import org.apache.rocketmq.remoting.protocol.header.PullMessageRequestHeader;
 
-/** Messages that a group has not read. */
+/**
+ * Grows the backlog of messages that a consumer group has not consumed.
+ */
 final class BacklogGrowth extends Growing {
 
   private static final String TOPIC = "growth-backlog";
@@ -72,7 +74,9 @@ final class BacklogGrowth extends Growing {
     require(read == made(), read + " messages");
   }
 
-  /** As the client's consumers ask, but the messages are left packed. */
+  /**
+   * Pulls as the consumers of the official client do, but does not decode the messages.
+   */
   private PullResult pull(int queue, long offset, int messages) throws Exception {
     PullMessageRequestHeader question = new PullMessageRequestHeader();
     question.setConsumerGroup(GROUP);

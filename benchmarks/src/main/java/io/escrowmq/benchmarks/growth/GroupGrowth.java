@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.remoting.protocol.header.QueryConsumerOffsetRequestHeader;
 
-/** Consumer groups that have read one topic. */
+/**
+ * Grows the number of consumer groups that have committed offsets in one topic.
+ */
 final class GroupGrowth extends Growing {
 
   private static final String TOPIC = "growth-read-by-all";

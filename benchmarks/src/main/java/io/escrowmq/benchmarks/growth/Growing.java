@@ -3,12 +3,16 @@ package io.escrowmq.benchmarks.growth;
 import java.util.List;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 
-/** Something that a server can have more and more of, for {@link GrowthBenchmark}. */
+/**
+ * A scenario of {@link GrowthBenchmark}: one kind of entity whose number on the server is increased step by step.
+ */
 abstract class Growing implements AutoCloseable {
 
   final GrowthServer server;
 
-  /** Requests of the official client and its tools, each of which names the broker. */
+  /**
+   * The request API of the official client and its tools. Each request takes the broker address.
+   */
   final MQClientAPIImpl api;
 
   final String broker;
@@ -18,10 +22,9 @@ abstract class Growing implements AutoCloseable {
   private int made;
 
   /**
-   * For a server that has none.
-   *
-   * @param title what is counted
-   * @param firstSize how many there are at first, unless the caller says otherwise
+   * Creates a scenario for a server that has no such entities yet.
+   * @param title describes the entities that are counted
+   * @param firstSize the default initial number of entities
    */
   Growing(GrowthServer server, String title, int firstSize) {
     this.server = server;
@@ -39,32 +42,46 @@ abstract class Growing implements AutoCloseable {
     return firstSize;
   }
 
-  /** How many there are. */
+  /**
+   * Returns the current number of entities.
+   */
   int made() {
     return made;
   }
 
-  /** Makes some that do not count, so that the server's code for them is compiled. */
+  /**
+   * Creates entities that are not counted, so that the server's code for them is JIT-compiled.
+   */
   abstract void warmUp() throws Exception;
 
-  /** Makes as many as are missing. */
+  /**
+   * Creates entities until the given size is reached.
+   */
   void growTo(int size) throws Exception {
     make(made, size);
     made = size;
   }
 
-  /** Makes those of all numbers from one (inclusive) to another (exclusive). */
+  /**
+   * Creates the entities numbered {@code from} (inclusive) to {@code to} (exclusive).
+   */
   abstract void make(int from, int to) throws Exception;
 
-  /** Measures what else there is at this size. */
+  /**
+   * Takes additional scenario-specific measurements at the current size.
+   */
   List<Figure> furtherFigures() throws Exception {
     return List.of();
   }
 
-  /** What is asked at every size. */
+  /**
+   * Returns the queries that are timed at every size.
+   */
   abstract List<Question> questions();
 
-  /** False if every size is made anew, not from the one before. */
+  /**
+   * Returns false if every size is built from scratch instead of extending the previous size.
+   */
   boolean keepsFormer() {
     return true;
   }
@@ -72,13 +89,14 @@ abstract class Growing implements AutoCloseable {
   @Override
   public void close() {}
 
-  /** A figure. */
+  /**
+   * A named measured value.
+   */
   record Figure(String name, GrowthMeasure measure, double figure) {}
 
   /**
-   * A question to the server.
-   *
-   * @param one whether it is about one of them, however many there are, and not about all
+   * A timed query to the server.
+   * @param one whether the query looks up a single entity instead of covering all entities
    */
   record Question(String name, boolean one, Asking asking) {
 
@@ -91,7 +109,9 @@ abstract class Growing implements AutoCloseable {
     }
   }
 
-  /** Asks once, and throws if the answer is not what it should be. */
+  /**
+   * Executes a query once and throws if the response is wrong.
+   */
   @FunctionalInterface
   interface Asking {
     void ask() throws Exception;

@@ -10,8 +10,7 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 
 /**
- * How the server's costs grow with what it has: each kind of thing on a fresh server, at three
- * sizes, each ten times the one before.
+ * Measures how the server's costs scale with the number of entities. Each scenario runs on a fresh server at three sizes, each ten times the previous size.
  */
 public record GrowthBenchmark(Setup setup, List<String> wanted, long lengthNanos) {
 
@@ -27,12 +26,16 @@ public record GrowthBenchmark(Setup setup, List<String> wanted, long lengthNanos
         TimeUnit.SECONDS.toNanos(setup.number("seconds", 1)));
   }
 
-  /** Whether everything exists that the options name. */
+  /**
+   * Returns whether all scenarios named in the options exist.
+   */
   public boolean isUnderstood() {
     return List.of(ALL.split(",", -1)).containsAll(wanted);
   }
 
-  /** Returns whether no cost grows faster than it may. */
+  /**
+   * Runs the scenarios and returns whether every cost stays within its growth limit.
+   */
   public boolean run() throws Exception {
     List<String> steep = new ArrayList<>();
     for (String what : wanted) {
@@ -42,7 +45,7 @@ public record GrowthBenchmark(Setup setup, List<String> wanted, long lengthNanos
     }
     String verdict =
         steep.isEmpty()
-            ? "no cost grows faster than it may"
+            ? "all costs stay within their growth limits"
             : "these costs grow too fast:\n  " + String.join("\n  ", steep);
     setup.out().println("\n" + verdict);
     return steep.isEmpty();
@@ -52,7 +55,7 @@ public record GrowthBenchmark(Setup setup, List<String> wanted, long lengthNanos
     List<String> settings = new ArrayList<>();
     String storage = setup.option("storage", "commitlog");
     settings.add("--escrowmq.storage.type=" + storage);
-    // Open transactions stay alone while they are counted.
+    // Prevent check-backs for open transactions during the measurement.
     settings.add("--escrowmq.transactions.check-first=1h");
     if (!storage.equals("jdbc")) {
       return measure(what, settings);
@@ -135,8 +138,7 @@ public record GrowthBenchmark(Setup setup, List<String> wanted, long lengthNanos
   }
 
   /**
-   * The median time of many askings, after others that nobody counts, in the quietest of several
-   * stretches: other work on the machine comes in bursts.
+   * Returns the median query time after a warm-up. The queries run in several intervals and the lowest median is used, because other load on the machine comes in bursts.
    */
   private double median(Growing.Asking asking) throws Exception {
     ask(asking, lengthNanos / 2);

@@ -2,20 +2,34 @@ package io.escrowmq.benchmarks.growth;
 
 import io.escrowmq.benchmarks.harness.Setup;
 
-/** What a figure of {@link GrowthBenchmark} is, and how fast it may grow. */
+/**
+ * The kind of a value measured by {@link GrowthBenchmark}, with its growth limit.
+ */
 enum GrowthMeasure {
-  /** Seconds to make or list all. */
+  /**
+   * Seconds to create or list all entities.
+   */
   TIME(0.010, 1.1),
-  /** Seconds of the server's processors; the system counts them in hundredths. */
+  /**
+   * Seconds of server CPU time. The operating system counts it in hundredths of a second.
+   */
   CPU(0.100, 1.1),
-  /** Bytes in use on the server's heap after a collection. */
+  /**
+   * Bytes in use on the server's heap after a garbage collection.
+   */
   MEMORY(10e6, 1.1),
-  /** Seconds to find one of them, however many there are. */
+  /**
+   * Seconds to look up a single entity.
+   */
   LOOK_UP(0.001, 0.2),
-  /** Seconds until members that started together have shared out the queues. */
+  /**
+   * Seconds until group members that started together have completed the rebalance.
+   */
   SHARED_OUT(2, 0.5);
 
-  /** How much steeper one of the steps may be: then the figure is off by a factor of two. */
+  /**
+   * The amount by which the exponent of a single step may exceed the limit. It corresponds to a measurement error of a factor of two.
+   */
   private static final double NOISE = 0.3;
 
   private final double floor;
@@ -26,17 +40,23 @@ enum GrowthMeasure {
     this.limit = limit;
   }
 
-  /** What is less counts as so much: below it noise is greater than the figure. */
+  /**
+   * Returns the noise floor. Smaller values are rounded up to it, because noise dominates below it.
+   */
   double floor() {
     return floor;
   }
 
-  /** The greatest exponent that passes. */
+  /**
+   * Returns the maximum allowed growth exponent.
+   */
   double limit() {
     return limit;
   }
 
-  /** The greatest exponent that passes from one size to the next. */
+  /**
+   * Returns the maximum allowed growth exponent from one size to the next.
+   */
   double stepLimit() {
     return limit + NOISE;
   }

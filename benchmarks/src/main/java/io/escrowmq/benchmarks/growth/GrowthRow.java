@@ -5,38 +5,39 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A cost of the server at several sizes, each ten times the one before. An exponent is 0 for a cost
- * that stays, 1 for one that grows with the size, 2 for one that grows with its square.
- *
- * @param name what costs it
- * @param measure what the figures are
- * @param figures seconds or bytes, in the order of the sizes
+ * One server cost measured at several sizes, each ten times the previous size. The growth exponent is 0 for a constant cost, 1 for a linear cost and 2 for a quadratic cost.
+ * @param name the name of the cost
+ * @param measure the kind of the values
+ * @param figures the values in seconds or bytes, in order of size
  */
 record GrowthRow(String name, GrowthMeasure measure, List<Double> figures) {
 
   GrowthRow {
     if (figures.size() < 2) {
-      throw new IllegalArgumentException("growth takes two figures: " + figures);
+      throw new IllegalArgumentException("at least two values are required to compute growth: " + figures);
     }
     figures = List.copyOf(figures);
   }
 
-  /** Of figures for the same cost, in the order of the sizes. */
+  /**
+   * Creates a row from the values of one cost, given in order of size.
+   */
   static GrowthRow of(List<Growing.Figure> figures) {
     Growing.Figure first = figures.getFirst();
     return new GrowthRow(
         first.name(), first.measure(), figures.stream().map(Growing.Figure::figure).toList());
   }
 
-  /** From the first size to the last. */
+  /**
+   * Returns the growth exponent from the first size to the last.
+   */
   double exponent() {
     int steps = figures.size() - 1;
     return between(0, steps) / steps;
   }
 
   /**
-   * The greatest from one size to the next: a cost that begins to grow late looks harmless from the
-   * first size to the last.
+   * Returns the largest exponent between consecutive sizes. The overall exponent hides a cost that only starts to grow at a large size.
    */
   double steepestStep() {
     return IntStream.range(1, figures.size())
@@ -45,7 +46,9 @@ record GrowthRow(String name, GrowthMeasure measure, List<Double> figures) {
         .orElseThrow();
   }
 
-  /** Whether the cost grows faster than it may. */
+  /**
+   * Returns whether the cost exceeds its growth limit.
+   */
   boolean isTooSteep() {
     return exponent() > measure.limit() || steepestStep() > measure.stepLimit();
   }

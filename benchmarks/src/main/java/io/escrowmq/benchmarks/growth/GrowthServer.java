@@ -22,7 +22,9 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.protocol.header.UpdateConsumerOffsetRequestHeader;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
-/** A fresh server, what it uses, and the official client's way to it. Thread-safe. */
+/**
+ * A fresh server, with access to its resource usage and an official client connected to it. Thread-safe.
+ */
 final class GrowthServer implements AutoCloseable {
 
   static final long PATIENCE_MS = 60_000;
@@ -47,7 +49,9 @@ final class GrowthServer implements AutoCloseable {
     return process.nameServer();
   }
 
-  /** Address of the broker, as requests to it want it. */
+  /**
+   * Returns the broker address to use in requests.
+   */
   String broker() {
     return process.remoting();
   }
@@ -56,34 +60,44 @@ final class GrowthServer implements AutoCloseable {
     return producer;
   }
 
-  /** The requests of the official client and its tools. */
-  @SuppressWarnings("deprecation") // In favour of mqadmin's library, which this module lacks.
+  /**
+   * Returns the request API of the official client and its tools.
+   */
+  @SuppressWarnings("deprecation") // Deprecated in favour of mqadmin's library, which is not a dependency of this module.
   MQClientAPIImpl api() {
     return producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
   }
 
-  /** Seconds of processor time since the start. */
+  /**
+   * Returns the seconds of CPU time used since the server started.
+   */
   double cpuSeconds() {
     return process.cpuTime().toNanos() / 1e9;
   }
 
-  /** Bytes on the heap that are in use, after a full collection. */
+  /**
+   * Returns the heap bytes in use after a full garbage collection.
+   */
   double liveHeapBytes() throws IOException, InterruptedException {
     return ProcessMemory.liveHeapBytes(process.pid());
   }
 
-  /** Body of a page of the REST API, which must have this text in it. */
+  /**
+   * Returns the body of a REST API response, which must contain the expected text.
+   */
   String get(String path, String expected) {
     String body = process.get(path);
     if (!body.contains(expected)) {
       throw new IllegalStateException(
-          "no %s in the answer to %s: %s"
+          "no %s in the response to %s: %s"
               .formatted(expected, path, body.substring(0, Math.min(500, body.length()))));
     }
     return body;
   }
 
-  /** Reads a list that comes in pages of so many entries, to its end. */
+  /**
+   * Reads all pages of a paginated list, with the given page size.
+   */
   void getPages(String list, int limit, int entries) {
     int pages = 1;
     Matcher next = NEXT.matcher(get(list + "&limit=" + limit, "\"complete\""));
@@ -95,10 +109,12 @@ final class GrowthServer implements AutoCloseable {
     require(pages >= entries / limit, pages + " pages");
   }
 
-  /** Throws unless an answer is right: a wrong one may be quick. */
+  /**
+   * Throws if a response is wrong, because a wrong response may be misleadingly fast.
+   */
   static void require(boolean right, String found) {
     if (!right) {
-      throw new IllegalStateException("the server's answer is wrong: " + found);
+      throw new IllegalStateException("the server returned a wrong response: " + found);
     }
   }
 
@@ -121,7 +137,9 @@ final class GrowthServer implements AutoCloseable {
     }
   }
 
-  /** Sends the messages of all numbers from one (inclusive) to another (exclusive), in batches. */
+  /**
+   * Sends the messages numbered {@code from} (inclusive) to {@code to} (exclusive) in batches.
+   */
   void send(int from, int to, IntFunction<Message> messages) throws Exception {
     inParallel(
         0,
@@ -133,13 +151,17 @@ final class GrowthServer implements AutoCloseable {
         });
   }
 
-  /** Does something with a number. */
+  /**
+   * A task that takes an index.
+   */
   @FunctionalInterface
   interface Job {
     void perform(int number) throws Exception;
   }
 
-  /** Does the job with all numbers from one (inclusive) to another (exclusive), some at a time. */
+  /**
+   * Runs the job for each number in the range {@code from} (inclusive) to {@code to} (exclusive), on several threads.
+   */
   static void inParallel(int from, int to, Job job) throws Exception {
     AtomicInteger next = new AtomicInteger(from);
     ClientLoad.inThreads(

@@ -4,7 +4,9 @@ import java.util.List;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 
-/** Messages with keys: all with the same, or each with its own. */
+/**
+ * Grows the number of messages with keys. Either all messages share one key or each has its own.
+ */
 final class KeyGrowth extends Growing {
 
   private static final String TOPIC = "growth-keys";
@@ -16,8 +18,7 @@ final class KeyGrowth extends Growing {
   private long firstSizeMs;
 
   /**
-   * For a server.
-   *
+   * Creates the scenario.
    * @param same whether all messages have the same key
    */
   KeyGrowth(GrowthServer server, boolean same) {

@@ -14,7 +14,9 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.common.message.MessageQueue;
 
-/** Consumers of one group that start together, until every queue has exactly one owner. */
+/**
+ * Grows the number of consumers of one group that start together, and measures the time until every queue has exactly one owner.
+ */
 final class MemberGrowth extends Growing {
 
   private static final int QUEUES_EACH = 2;
@@ -57,7 +59,9 @@ final class MemberGrowth extends Growing {
     sharedOutSeconds = (System.nanoTime() - started) / 1e9;
   }
 
-  /** Small groups join again and again: that one of them stands still is rare. */
+  /**
+   * Reports the slowest rebalance. Small groups are started repeatedly, because a stalled rebalance is rare.
+   */
   @Override
   List<Figure> furtherFigures() throws Exception {
     int size = members.size();
@@ -98,7 +102,7 @@ final class MemberGrowth extends Growing {
     return owners.size() == queues && owners.values().stream().allMatch(number -> number == 1);
   }
 
-  @SuppressWarnings("deprecation") // Nothing else tells what a consumer owns.
+  @SuppressWarnings("deprecation") // There is no other way to read the queues assigned to a consumer.
   private Map<MessageQueue, Integer> owners() {
     Map<MessageQueue, Integer> owners = new HashMap<>();
     for (DefaultMQPushConsumer member : members) {

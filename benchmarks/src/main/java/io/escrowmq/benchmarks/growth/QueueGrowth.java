@@ -9,7 +9,9 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 
-/** Queues of one topic, each with a message. */
+/**
+ * Grows the number of queues of one topic, each with one message.
+ */
 final class QueueGrowth extends Growing {
 
   private static final String TOPIC = "growth-queues";

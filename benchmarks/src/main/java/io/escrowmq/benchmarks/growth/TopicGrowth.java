@@ -6,7 +6,9 @@ import static io.escrowmq.benchmarks.growth.GrowthServer.require;
 import java.util.List;
 import org.apache.rocketmq.remoting.protocol.route.QueueData;
 
-/** Topics. */
+/**
+ * Grows the number of topics.
+ */
 final class TopicGrowth extends Growing {
 
   private static final int QUEUES = 8;

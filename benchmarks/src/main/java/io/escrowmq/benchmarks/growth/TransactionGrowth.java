@@ -11,7 +11,9 @@ import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.message.Message;
 
-/** Transactions, all open or all committed. */
+/**
+ * Grows the number of transactions, which are either all open or all committed.
+ */
 final class TransactionGrowth extends Growing {
 
   private static final String TOPIC = "growth-transactions";
@@ -26,9 +28,8 @@ final class TransactionGrowth extends Growing {
   private String key = "";
 
   /**
-   * For a server.
-   *
-   * @param end what becomes of them: unknown leaves them open
+   * Creates the scenario.
+   * @param end the outcome of the local transactions; unknown leaves them open
    */
   TransactionGrowth(GrowthServer server, LocalTransactionState end) throws Exception {
     super(
@@ -46,7 +47,9 @@ final class TransactionGrowth extends Growing {
     return end == LocalTransactionState.UNKNOW;
   }
 
-  /** With transactions that end the other way, which are on another list. */
+  /**
+   * Warms up with transactions of the opposite outcome, which appear in a different list.
+   */
   @Override
   void warmUp() throws Exception {
     server.createTopic(TOPIC, QUEUES);

@@ -12,19 +12,22 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Threads that repeat one operation for a time.
- *
- * @param length of a measurement
- * @param perSecond how often all of them together do it; 0 for as often as they can
+ * A load generator whose threads repeat one operation for a fixed duration.
+ * @param length the duration of a measurement
+ * @param perSecond the total rate of all threads, or 0 for unlimited
  */
 public record ClientLoad(Duration length, double perSecond) {
 
-  /** As often as they can. */
+  /**
+   * Creates a load without a rate limit.
+   */
   public ClientLoad(Duration length) {
     this(length, 0);
   }
 
-  /** The same so many times a second; what is late counts from when it was due. */
+  /**
+   * Returns a copy with the given rate per second. The latency of a late operation is measured from its due time.
+   */
   public ClientLoad paced(double times) {
     return new ClientLoad(length, times);
   }
@@ -33,14 +36,20 @@ public record ClientLoad(Duration length, double perSecond) {
     return perSecond > 0;
   }
 
-  /** What each thread repeats. */
+  /**
+   * The operation that each thread repeats.
+   */
   @FunctionalInterface
   public interface Operation {
-    /** Performs one operation; returns how many messages it acknowledged. */
+    /**
+     * Performs one operation and returns the number of messages that were acknowledged.
+     */
     int perform() throws Exception;
   }
 
-  /** Waits until {@link System#nanoTime} is so late. */
+  /**
+   * Waits until {@link System#nanoTime} reaches the given value.
+   */
   public static void awaitDue(long due) {
     for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
       LockSupport.parkNanos(left);
@@ -51,7 +60,9 @@ public record ClientLoad(Duration length, double perSecond) {
     return measure(Thread.ofPlatform().daemon(), threads, operation);
   }
 
-  /** The same on threads of another kind. */
+  /**
+   * Measures the operation on threads created by the given builder.
+   */
   public Measurement measure(Thread.Builder kind, int threads, Operation operation)
       throws Exception {
     Histogram latency = new ConcurrentHistogram(3);
@@ -77,13 +88,17 @@ public record ClientLoad(Duration length, double perSecond) {
         messages.get(), messages.get() * OfficialProducers.BODY_BYTES, nanos, latency);
   }
 
-  /** What each of several threads does, as long as none of them has failed. */
+  /**
+   * The work of one of several threads. It should continue only while no thread has failed.
+   */
   @FunctionalInterface
   public interface Work {
     void perform(int thread, BooleanSupplier goesOn) throws Exception;
   }
 
-  /** Returns when all threads have ended; throws what the first one of them threw. */
+  /**
+   * Runs the work on the given number of threads and waits for all of them. Rethrows the first failure.
+   */
   public static void inThreads(int number, Work work) throws Exception {
     inThreads(Thread.ofPlatform().daemon(), number, work);
   }

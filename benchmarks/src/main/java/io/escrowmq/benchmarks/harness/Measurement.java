@@ -4,12 +4,11 @@ import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
 /**
- * A measured rate with its latencies.
- *
- * @param operations completed
- * @param bytes payload they carried
- * @param nanos how long it took
- * @param latency nanoseconds per operation
+ * A measured throughput with its latencies.
+ * @param operations the number of completed operations
+ * @param bytes the total payload of the operations
+ * @param nanos the elapsed time
+ * @param latency the nanoseconds per operation
  */
 public record Measurement(long operations, long bytes, long nanos, Histogram latency) {
 
@@ -21,12 +20,16 @@ public record Measurement(long operations, long bytes, long nanos, Histogram lat
     return bytes * 1e3 / nanos;
   }
 
-  /** The same, with latencies that were taken in another way. */
+  /**
+   * Returns a copy with a different latency histogram.
+   */
   public Measurement withLatency(Histogram other) {
     return new Measurement(operations, bytes, nanos, other);
   }
 
-  /** The same time, but another count: of messages that went one step further, or less far. */
+  /**
+   * Returns a copy with the same duration but a different count, such as the number of messages that reached another stage.
+   */
   public Measurement withOperations(long other) {
     return new Measurement(other, bytes, nanos, latency);
   }
@@ -35,12 +38,16 @@ public record Measurement(long operations, long bytes, long nanos, Histogram lat
     return latency.getValueAtPercentile(percentile) / 1e6;
   }
 
-  /** Processor time of each operation, in microseconds, if all took so much. */
+  /**
+   * Returns the CPU time per operation in microseconds, given the total CPU time.
+   */
   public double micros(Duration cpu) {
     return cpu.toNanos() / 1e3 / operations;
   }
 
-  /** Its figures, and what it cost the server's processors, if that is known. */
+  /**
+   * Formats the results, followed by the server's CPU time per message if it is known.
+   */
   public String beside(Duration cpu) {
     return this + (cpu.isZero() ? "" : Setup.format("   server CPU %.0f us/message", micros(cpu)));
   }

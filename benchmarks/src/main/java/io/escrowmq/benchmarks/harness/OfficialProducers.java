@@ -18,7 +18,9 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
-/** A plain and a transactional producer of the official client on one server. Thread-safe. */
+/**
+ * A plain and a transactional producer of the official client, connected to one server. Thread-safe.
+ */
 public final class OfficialProducers implements AutoCloseable {
 
   public static final int BODY_BYTES = 1024;
@@ -41,7 +43,9 @@ public final class OfficialProducers implements AutoCloseable {
     }
   }
 
-  /** Starts a producer that shares no connection with another one. */
+  /**
+   * Starts a producer that does not share connections with other producers.
+   */
   public static <P extends DefaultMQProducer> P started(P producer, String nameServer)
       throws MQClientException {
     producer.setNamesrvAddr(nameServer);
@@ -59,10 +63,8 @@ public final class OfficialProducers implements AutoCloseable {
   }
 
   /**
-   * Sends to a new topic until the server takes it and tells clients its queues; one that has just
-   * started may need a moment.
-   *
-   * @return how many messages consumers can read
+   * Sends to a new topic until the server accepts the message and publishes the topic's queues. A newly started server may need a moment for this.
+   * @return the number of messages that are visible to consumers
    */
   public long create(String topic) throws Exception {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -80,9 +82,9 @@ public final class OfficialProducers implements AutoCloseable {
   }
 
   /**
-   * Makes a consumer group known to every broker of a topic: gRPC clients of RocketMQ need that.
+   * Creates a consumer group on every broker of a topic, which RocketMQ requires for gRPC clients.
    */
-  @SuppressWarnings("deprecation") // In favour of mqadmin's library, for one call.
+  @SuppressWarnings("deprecation") // Deprecated in favour of mqadmin's library, which one call does not justify.
   public void createGroup(String group, String topic) throws Exception {
     SubscriptionGroupConfig config = new SubscriptionGroupConfig();
     config.setGroupName(group);
@@ -102,15 +104,19 @@ public final class OfficialProducers implements AutoCloseable {
     return acknowledged(plain.send(message(topic)));
   }
 
-  /** Sends a message in a transaction whose local part costs nothing, and commits it. */
+  /**
+   * Sends and commits a transactional message with an empty local transaction.
+   */
   public int sendInTransaction(String topic) throws Exception {
     return acknowledged(
         transactions.sendMessageInTransaction(
             message(topic), LocalTransactionState.COMMIT_MESSAGE));
   }
 
-  /** How many messages of a topic consumers could have read by now. */
-  @SuppressWarnings("deprecation") // In favour of mqadmin's library, for one call.
+  /**
+   * Returns the number of messages in a topic that are visible to consumers.
+   */
+  @SuppressWarnings("deprecation") // Deprecated in favour of mqadmin's library, which one call does not justify.
   public long visible(String topic) throws MQClientException {
     long sum = 0;
     for (MessageQueue queue : plain.fetchPublishMessageQueues(topic)) {
@@ -137,8 +143,7 @@ public final class OfficialProducers implements AutoCloseable {
   }
 
   /**
-   * A local transaction that costs nothing, so that only messaging is measured; it ends as the one
-   * who sends says.
+   * A listener with an empty local transaction, so that only messaging is measured. The sender passes the outcome as the transaction argument.
    */
   public record AsTold(LocalTransactionState whenAskedAgain) implements TransactionListener {
 

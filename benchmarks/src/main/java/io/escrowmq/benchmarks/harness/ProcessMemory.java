@@ -8,10 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What another JVM needs memory for.
- *
- * @param heapBytes in use, after a full collection
- * @param privateBytes that no file backs, the whole heap included: what a process has of its own
+ * The memory usage of another JVM.
+ * @param heapBytes the heap in use after a full garbage collection
+ * @param privateBytes the resident anonymous memory, which no file backs, including the whole heap
  */
 public record ProcessMemory(double heapBytes, double privateBytes) {
 
@@ -21,14 +20,18 @@ public record ProcessMemory(double heapBytes, double privateBytes) {
   private static final Pattern PRIVATE_KIB =
       Pattern.compile("^RssAnon:\\s+(\\d+) kB", Pattern.MULTILINE);
 
-  /** Both, of a process on Linux. */
+  /**
+   * Reads the memory usage of a process on Linux.
+   */
   public static ProcessMemory of(long pid) throws IOException, InterruptedException {
     double heap = liveHeapBytes(pid);
     String status = Files.readString(Path.of("/proc", Long.toString(pid), "status"));
     return new ProcessMemory(heap, number(PRIVATE_KIB, status) * 1024);
   }
 
-  /** Bytes on the heap that are in use, after a full collection; blocks. */
+  /**
+   * Returns the heap bytes in use after a full garbage collection. Blocks until the collection is complete.
+   */
   public static double liveHeapBytes(long pid) throws IOException, InterruptedException {
     Process jcmd =
         new ProcessBuilder(
@@ -40,7 +43,7 @@ public record ProcessMemory(double heapBytes, double privateBytes) {
     String answer = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int status = jcmd.waitFor();
     if (status != 0) {
-      throw new IOException("jcmd ended with " + status + ": " + answer);
+      throw new IOException("jcmd exited with status " + status + ": " + answer);
     }
     return number(LIVE_BYTES, answer);
   }

@@ -5,14 +5,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** JVM flags of the servers that are measured: those of {@code ./mq server}. */
+/**
+ * The JVM flags of the servers under test, which are the same as those of {@code ./mq server}.
+ */
 public final class ServerFlags {
 
   private static final String HEAP_SIZE = "1g";
 
   private ServerFlags() {}
 
-  /** Flags of a broker, ours or another: what makes one JVM faster must not be missing in one. */
+  /**
+   * Returns the flags for any broker, EscrowMQ or another, so that all brokers get the same JVM tuning.
+   */
   public static List<String> broker() {
     List<String> flags = new ArrayList<>(List.of("-Xmx" + HEAP_SIZE));
     String launcher = System.getProperty("escrowmq.server.flags", "");
@@ -22,8 +26,7 @@ public final class ServerFlags {
   }
 
   /**
-   * The same with the class cache beside the server's jar, which {@code ./mq server} uses too; for
-   * what a server does right after its start.
+   * Returns the broker flags plus the class cache next to the server's jar, if present, which {@code ./mq server} also uses. Intended for measurements right after startup.
    */
   public static List<String> started(Path jar) {
     List<String> flags = broker();
@@ -35,8 +38,7 @@ public final class ServerFlags {
   }
 
   /**
-   * As {@link #broker} with a heap that is the process's from the start, as RocketMQ's start script
-   * has it: what the process grows by is then not heap, and no message waits for a new page.
+   * Like {@link #broker}, but the whole heap is allocated and touched at startup, as in RocketMQ's start script. Any process growth is then off-heap, and no message waits for a page fault on the heap.
    */
   public static List<String> brokerWithWholeHeap() {
     List<String> flags = broker();

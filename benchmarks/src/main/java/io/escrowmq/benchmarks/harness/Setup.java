@@ -11,16 +11,17 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What somebody wants to have measured, and where.
- *
- * @param directory where files are written
- * @param length of each measurement
- * @param options as they were given, without their dashes
- * @param out where the figures go
+ * The options and output of a benchmark run.
+ * @param directory the directory for files
+ * @param length the duration of each measurement
+ * @param options the command-line options, without their leading dashes
+ * @param out the stream for results
  */
 public record Setup(Path directory, Duration length, Map<String, String> options, PrintStream out) {
 
-  /** Prints figures, which look the same whatever language the machine speaks. */
+  /**
+   * Prints results in a locale-independent format.
+   */
   public void print(String format, Object... arguments) {
     out.printf(Locale.ROOT, format, arguments);
   }
@@ -29,7 +30,9 @@ public record Setup(Path directory, Duration length, Map<String, String> options
     return String.format(Locale.ROOT, format, arguments);
   }
 
-  /** Says what the figures are measured on. */
+  /**
+   * Prints a description of the machine and the JVM flags.
+   */
   public void describeMachine() throws IOException {
     Files.createDirectories(directory);
     print(
@@ -50,7 +53,9 @@ public record Setup(Path directory, Duration length, Map<String, String> options
     return Integer.parseInt(option(name, Integer.toString(usual)));
   }
 
-  /** A folder that nobody has used. */
+  /**
+   * Returns the path of a new, unused directory.
+   */
   public Path folder(String purpose) {
     return directory.resolve(purpose + "-" + System.nanoTime());
   }
@@ -59,7 +64,9 @@ public record Setup(Path directory, Duration length, Map<String, String> options
     return Path.of(System.getProperty("escrowmq.server.jar"));
   }
 
-  /** Starts a server of ours. */
+  /**
+   * Starts an EscrowMQ server.
+   */
   public static ServerProcess server(Path data, List<String> flags, List<String> settings) {
     return ServerProcess.start(serverJar(), data, flags, settings);
   }

@@ -29,23 +29,33 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 
-/** Opens stores of any engine and puts load on them. */
+/**
+ * Opens stores of any engine and generates load on them.
+ */
 public final class Stores {
 
-  /** Long enough that pacing does not take a core from what is measured. */
+  /**
+   * The sleep time while pacing, long enough that pacing does not take a core from the code under test.
+   */
   private static final long PACE_NANOS = 500_000;
 
-  /** Queues of the topics whose messages {@link #messages} makes. */
+  /**
+   * The number of queues for which {@link #messages} creates messages.
+   */
   public static final int QUEUES = 8;
 
   public static final int BODY_BYTES = 256;
 
-  /** Properties of a message that is found by its id. */
+  /**
+   * The properties of a message that is indexed by its unique ID.
+   */
   public static final String UNIQUE_ID = "UNIQ_KEY\u00010123456789ABCDEF0123456789\u0002";
 
   private Stores() {}
 
-  /** A message for each queue of a topic. */
+  /**
+   * Returns one message for each queue of a topic.
+   */
   public static Message[] messages(String topic, String properties) {
     return IntStream.range(0, QUEUES)
         .mapToObj(queue ->
@@ -58,13 +68,17 @@ public final class Stores {
         .toArray(Message[]::new);
   }
 
-  /** Something to do with a database. */
+  /**
+   * An action on a database.
+   */
   @FunctionalInterface
   public interface OnDatabase {
     void run(String url) throws Exception;
   }
 
-  /** Does it with the database that the options name, or with a schema of a new PostgreSQL. */
+  /**
+   * Runs the action on the database named in the options, or else on a schema of a temporary PostgreSQL.
+   */
   public static void withDatabase(Map<String, String> options, String schema, OnDatabase action)
       throws Exception {
     String given = options.get("jdbc-url");
@@ -77,7 +91,9 @@ public final class Stores {
     }
   }
 
-  /** How many groups of writes, each with a commit, the engine jdbc has made. */
+  /**
+   * Returns the number of commit batches that the JDBC engine has written.
+   */
   public static long groups(Storage storage) {
     return storage.maintenance().statistics().getOrDefault("groups-written", 0L);
   }
@@ -107,9 +123,8 @@ public final class Stores {
   }
 
   /**
-   * Appends the messages in turn, each a batch of its own, with {@code window} of them in flight.
-   *
-   * @param rate most appends a second; 0 for as fast as it goes
+   * Appends the messages round-robin, each in its own write batch, with {@code window} appends in flight.
+   * @param rate the maximum number of appends per second, or 0 for unlimited
    */
   public static Measurement append(
       Storage storage, Message[] messages, int window, double rate, Duration length)
@@ -155,7 +170,9 @@ public final class Stores {
     }
   }
 
-  /** Reads a queue from an offset to its end, or for as long as given; latencies are per page. */
+  /**
+   * Reads a queue from an offset until its end or until the duration has elapsed. Latencies are per page.
+   */
   public static Measurement read(
       Storage storage, QueueId queue, long fromOffset, ReadLimits page, Duration length) {
     long max = storage.log().bounds(queue).max();

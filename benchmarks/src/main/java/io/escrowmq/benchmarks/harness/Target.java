@@ -16,18 +16,19 @@ import org.apache.rocketmq.remoting.RPCHook;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server to measure.
- *
- * @param name what the figures are headed with
- * @param nameServer what clients are configured with, {@code host:port}
- * @param grpc what gRPC clients are configured with; empty if it has no such port
- * @param pid number of the process that takes messages, if it is a child of ours
- * @param signing what clients sign their requests with, null if the server asks nobody
+ * A server under test.
+ * @param name the heading for its results
+ * @param nameServer the name server address for clients, as {@code host:port}
+ * @param grpc the address for gRPC clients, or empty if the server has no gRPC port
+ * @param pid the ID of the broker process, if the benchmark started it
+ * @param signing the hook with which clients sign requests, or null if the server does not require authentication
  */
 public record Target(
     String name, String nameServer, String grpc, Optional<Long> pid, @Nullable RPCHook signing) {
 
-  /** Starts an official client that reads a topic from its first message, 32 at a time. */
+  /**
+   * Starts an official push consumer that reads a topic from its first message, in batches of 32.
+   */
   public DefaultMQPushConsumer consumer(String topic, Consumer<List<MessageExt>> listener)
       throws MQClientException {
     String unique = "bench-consumer-" + System.nanoTime();
@@ -48,14 +49,18 @@ public record Target(
     return consumer;
   }
 
-  /** CPU time its process has used so far; zero if it is not known. */
+  /**
+   * Returns the CPU time that the server process has used so far, or zero if it is unknown.
+   */
   public Duration cpu() {
     return pid.flatMap(ProcessHandle::of)
         .flatMap(process -> process.info().totalCpuDuration())
         .orElse(Duration.ZERO);
   }
 
-  /** Lets it stand still while another one is measured. */
+  /**
+   * Suspends the server process while another server is measured.
+   */
   public void pause() {
     pid.ifPresent(Signals::pause);
   }

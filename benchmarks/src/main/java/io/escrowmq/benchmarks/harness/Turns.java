@@ -6,7 +6,9 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/** Several measurements of one thing, taken in turns with those of another. */
+/**
+ * The results of repeated rounds of one measurement, which alternate with the rounds of another.
+ */
 public final class Turns {
 
   private final List<Measurement> all = new ArrayList<>();
@@ -15,14 +17,18 @@ public final class Turns {
     all.add(turn);
   }
 
-  /** Adds a turn unless its number is negative: those are the ones that warm up. */
+  /**
+   * Adds a round unless its number is negative, which marks a warm-up round.
+   */
   public void add(int number, Measurement turn) {
     if (number >= 0) {
       all.add(turn);
     }
   }
 
-  /** All turns as one. */
+  /**
+   * Returns all rounds combined into one result.
+   */
   public Measurement sum() {
     Histogram latency = new Histogram(3);
     all.forEach(turn -> latency.add(turn.latency()));
@@ -33,19 +39,25 @@ public final class Turns {
         latency);
   }
 
-  /** The figures of all turns, and how they compare with those of something simpler. */
+  /**
+   * Formats the combined result and its ratio to a baseline.
+   */
   public String beside(Turns other, String otherName) {
     return Setup.format(
         "%s   = %.2f of %s, median turn %.2f",
         sum(), sum().perSecond() / other.sum().perSecond(), otherName, medianRatio(other));
   }
 
-  /** The median, over the turns, of this rate divided by the other's. */
+  /**
+   * Returns the median, over all rounds, of this rate divided by the other rate.
+   */
   public double medianRatio(Turns other) {
     return median(other, Measurement::perSecond);
   }
 
-  /** The median, over the turns, of a percentile of this latency divided by that of the other's. */
+  /**
+   * Returns the median, over all rounds, of this latency percentile divided by the same percentile of the other series.
+   */
   public double medianRatio(Turns other, double percentile) {
     return median(other, turn -> turn.millis(percentile));
   }

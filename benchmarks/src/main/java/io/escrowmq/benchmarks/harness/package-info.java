@@ -1,6 +1,5 @@
 /**
- * What all load commands share: their options, servers and clients, and how figures are taken in
- * turns. Start at {@link io.escrowmq.benchmarks.harness.Setup}.
+ * Code shared by all benchmarks: options, servers, clients and measurement in alternating rounds. Start at {@link io.escrowmq.benchmarks.harness.Setup}.
  */
 @NullMarked
 package io.escrowmq.benchmarks.harness;

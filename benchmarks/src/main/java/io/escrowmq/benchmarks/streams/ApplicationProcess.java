@@ -14,9 +14,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A JVM that runs one job after the other. For one thread. */
+/**
+ * A child JVM that runs jobs one after another. Not thread-safe.
+ */
 final class ApplicationProcess implements AutoCloseable {
-  /** For anything that should happen at once. */
+  /**
+   * The timeout for anything that is expected to happen promptly.
+   */
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static final long LOOK_MS = 200;
@@ -44,7 +48,9 @@ final class ApplicationProcess implements AutoCloseable {
     tell(job.line());
   }
 
-  /** Returns when the job has taken its first event. */
+  /**
+   * Waits until the job has read its first event.
+   */
   void awaitBegin() throws InterruptedException {
     await(Application.BEGUN);
   }
@@ -66,25 +72,31 @@ final class ApplicationProcess implements AutoCloseable {
     }
   }
 
-  /** Fails if the process has ended, or if something has been awaited for too long. */
+  /**
+   * Throws if the process has exited or the timeout has elapsed since the given time.
+   */
   void requireHope(long sinceNanos, String awaited) {
     if (!process.isAlive()) {
-      throw new IllegalStateException("the application has ended; see " + log);
+      throw new IllegalStateException("the application has exited; see " + log);
     }
     if (System.nanoTime() - sinceNanos > PATIENCE.toNanos()) {
       throw new IllegalStateException(
-          "waited " + PATIENCE.toSeconds() + " s in vain for " + awaited + "; see " + log);
+          "timed out after " + PATIENCE.toSeconds() + " s waiting for " + awaited + "; see " + log);
     }
   }
 
-  /** SIGKILL; returns when the process is gone. */
+  /**
+   * Sends SIGKILL and waits until the process has exited.
+   */
   void kill() {
-    // Not through the process, which would close the stream that is being read.
+    // Use the handle, because destroying the Process would close the stream that is being read.
     process.toHandle().destroyForcibly();
     process.onExit().join();
   }
 
-  /** Lets it end by itself, so that a flight recording is written. */
+  /**
+   * Lets the process exit normally, so that a flight recording is written.
+   */
   @Override
   public void close() throws IOException, InterruptedException {
     try {

@@ -12,12 +12,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The stateless topology by hand, with the light client: at least once, and no library. */
+/**
+ * A hand-written equivalent of the stateless topology on the light client, with at-least-once delivery and without the streams library.
+ */
 public final class BareLoop {
 
   private BareLoop() {}
 
-  /** Takes the address of the name server. */
+  /**
+   * The only argument is the name server address.
+   */
   public static void main(String[] arguments) {
     Application.serve((job, parser) -> {
       EscrowClient client = EscrowClient.at(arguments[0]).start();

@@ -11,11 +11,15 @@ import io.escrowmq.streams.Windows;
 import java.time.Instant;
 import java.util.function.Function;
 
-/** The three topologies on the streams library, with its usual settings. */
+/**
+ * The three topologies on the streams library, with its default settings.
+ */
 public final class EscrowApplication {
   private EscrowApplication() {}
 
-  /** Takes the address of the name server. */
+  /**
+   * The only argument is the name server address.
+   */
   public static void main(String[] arguments) {
     Application.serve((job, parser) -> Streams.connect(arguments[0]).start(topology(job, parser)));
   }

@@ -21,7 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Our side: a server, and the light client. */
+/**
+ * The EscrowMQ side of the comparison: a server and the light client.
+ */
 final class EscrowContender implements Contender {
   private static final String LIBRARIES =
       "escrowmq-(stream|light)|jackson-(core|databind|annotations)|slf4j-api|logback-";
@@ -33,10 +35,14 @@ final class EscrowContender implements Contender {
   private final ServerProcess server;
   private final EscrowClient client;
 
-  /** By their text in a key, which is slow to parse. */
+  /**
+   * Caches window start times by their text in a key, which is slow to parse.
+   */
   private final Map<String, Long> windowStarts = new ConcurrentHashMap<>();
 
-  /** With the class that has the application's {@code main}. */
+  /**
+   * Starts this side, given the main class of the application.
+   */
   record Starter(String name, Class<?> program) implements Provider {
 
     @Override
@@ -51,7 +57,7 @@ final class EscrowContender implements Contender {
     settings.add("storage.durability=" + (conditions.synced() ? "durable" : "written"));
     settings.addAll(conditions.words("set"));
     List<String> flags = flags("server-flags");
-    // The server has its own configuration of logs.
+    // The server has its own logging configuration.
     flags.removeIf(flag -> flag.startsWith("-Dlogback."));
     this.server =
         Setup.server(
@@ -71,7 +77,7 @@ final class EscrowContender implements Contender {
   public List<String> settings() {
     return List.of(
         "server: " + withFlags(String.join(" ", settings), "server-flags"),
-        "application: " + withFlags("the usual settings", "app-flags"));
+        "application: " + withFlags("default settings", "app-flags"));
   }
 
   private String withFlags(String text, String option) {
@@ -81,7 +87,7 @@ final class EscrowContender implements Contender {
   @Override
   public ProcessHandle server() {
     return ProcessHandle.of(server.pid())
-        .orElseThrow(() -> new IllegalStateException("the server has ended: " + server.logTail()));
+        .orElseThrow(() -> new IllegalStateException("the server has exited: " + server.logTail()));
   }
 
   @Override
@@ -101,7 +107,7 @@ final class EscrowContender implements Contender {
     String json = "{\"name\":\"" + topic + "\",\"queues\":" + conditions.queues() + "}";
     String answer = server.ask("POST", "/api/v1/topics", json);
     if (!answer.contains("\"name\":\"" + topic + "\"")) {
-      throw new IllegalStateException("the server does not create " + json + ": " + answer);
+      throw new IllegalStateException("the server did not create the topic " + json + ": " + answer);
     }
   }
 
@@ -166,7 +172,9 @@ final class EscrowContender implements Contender {
     results.count(key.substring(0, slash), startMs, count);
   }
 
-  /** Gracefully, so that a flight recording is written. */
+  /**
+   * Stops the server gracefully, so that a flight recording is written.
+   */
   @Override
   public void close() {
     try (server) {

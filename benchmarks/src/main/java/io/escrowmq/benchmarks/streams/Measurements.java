@@ -15,16 +15,22 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
-/** The three parts, which are the same code for both sides. For one thread. */
+/**
+ * The backlog, latency and kill measurements, which use the same code for both sides. Not thread-safe.
+ */
 final class Measurements {
   private static final int SENT_TOGETHER = 4_000;
 
-  /** So many events wait for the application whose latency is measured, to warm it up. */
+  /**
+   * The maximum size of the backlog that warms up the application before its latency is measured.
+   */
   private static final int MOST_WARMING_EVENTS = 200_000;
 
   private static final int SECONDS_BEFORE_KILL = 2;
 
-  /** How long the consumer goes on when the application has stopped, for results too many. */
+  /**
+   * How long the consumer keeps reading after the application has stopped, to detect surplus results.
+   */
   private static final Duration AFTERMATH = Duration.ofMillis(200);
 
   private static final Duration LOOK = Duration.ofMillis(200);
@@ -38,18 +44,19 @@ final class Measurements {
   private int jobs;
 
   /**
-   * How much is measured.
-   *
-   * @param events of the backlog
-   * @param stateKeys in the state when the application is killed
-   * @param rate events a second, except in the backlog
+   * The sizes of the measurements.
+   * @param events the number of events in the backlog
+   * @param stateKeys the number of keys in the state when the application is killed
+   * @param rate the events per second, except in the backlog measurement
    */
   record Sizes(
       Payments payments, int events, int stateKeys, int rate, Duration warming, Duration length) {}
 
   record Figure(String what, double value) {}
 
-  /** Time, and the processor time of three processes, in nanoseconds. */
+  /**
+   * The elapsed time and the CPU time of three processes, in nanoseconds.
+   */
   private record Spent(long time, long application, long server, long clients) {
     static final Spent NOTHING = new Spent(0, 0, 0, 0);
 
@@ -69,14 +76,18 @@ final class Measurements {
     }
   }
 
-  /** {@code log} is that of all applications. */
+  /**
+   * All application processes write to {@code log}.
+   */
   Measurements(Contender side, Sizes sizes, Path log) {
     this.side = side;
     this.sizes = sizes;
     this.log = log;
   }
 
-  /** Starts the application's JVM, and warms it up. */
+  /**
+   * Starts the application's JVM and warms it up.
+   */
   Backlog backlog(Job.Shape shape) throws Exception {
     if (!hasBacklog) {
       fill(BACKLOG, sizes.payments(), sizes.events());
@@ -94,7 +105,9 @@ final class Measurements {
     return new Backlog(application, shape);
   }
 
-  /** Passes over the backlog, each of them a new application in the same JVM. */
+  /**
+   * Runs passes over the backlog, each as a new application in the same JVM.
+   */
   final class Backlog implements AutoCloseable {
     private final ApplicationProcess application;
     private final Job.Shape shape;
@@ -141,7 +154,9 @@ final class Measurements {
     }
   }
 
-  /** What a side still does in the background must not slow the other one down. */
+  /**
+   * Waits until this side is nearly idle, so that its background work does not slow down the other side.
+   */
   private void awaitCalm(ApplicationProcess application) throws InterruptedException {
     for (int look = 0; look < MOST_LOOKS_FOR_CALM; look++) {
       Spent before = spent(application);
@@ -173,7 +188,9 @@ final class Measurements {
     return new Recount(sizes.payments(), shape, sizes.events()).expectFirst(sizes.events());
   }
 
-  /** An event counts from when it was due, so a sender that is held up hides nothing. */
+  /**
+   * Measures latency from the due time of each event, so that a stalled sender does not hide delays.
+   */
   List<Figure> latency(Job.Shape shape) throws Exception {
     int waiting = Math.min(sizes.events(), MOST_WARMING_EVENTS);
     int warming = eventsIn(sizes.warming().dividedBy(2));
@@ -206,7 +223,9 @@ final class Measurements {
     }
   }
 
-  /** Events keep coming, from before the kill until the first result of a later one. */
+  /**
+   * Measures recovery after a kill. Events are sent continuously from before the kill until the first result for an event sent after it.
+   */
   List<Figure> kill() throws Exception {
     int keys = sizes.stateKeys();
     Payments payments = new Payments(keys, sizes.payments().firstMs(), sizes.payments().rekey());
@@ -241,7 +260,9 @@ final class Measurements {
     }
   }
 
-  /** Sends events at the rate, whatever becomes of them. */
+  /**
+   * Sends events at the configured rate without waiting for their results.
+   */
   private final class Pace {
     private final Job job;
     private final Payments payments;
@@ -257,7 +278,9 @@ final class Measurements {
       this.first = first;
     }
 
-    /** Of the next one. */
+    /**
+     * Returns the due time of the next event.
+     */
     long dueNanos() {
       return beginNanos + sent * 1_000_000_000L / sizes.rate();
     }
@@ -330,7 +353,7 @@ final class Measurements {
     return process
         .info()
         .totalCpuDuration()
-        .orElseThrow(() -> new IllegalStateException("process " + process.pid() + " has ended"))
+        .orElseThrow(() -> new IllegalStateException("process " + process.pid() + " has exited"))
         .toNanos();
   }
 }

@@ -6,14 +6,14 @@ import io.escrowmq.benchmarks.streams.shared.Payment;
 import java.util.SplittableRandom;
 
 /**
- * The events, each a function of its number. The first ones have a card each; the others take one
- * of these by chance.
- *
- * @param firstMs the event time of the first one: the start of a window
- * @param rekey whether messages have their number as key, instead of their card
+ * Generates the events, each as a deterministic function of its number. The first events each introduce a new card; later events pick one of those cards pseudo-randomly.
+ * @param firstMs the event time of the first event, which is the start of a window
+ * @param rekey whether messages are keyed by their number instead of their card
  */
 record Payments(int cards, long firstMs, boolean rekey) {
-  /** In event time. */
+  /**
+   * The number of events per millisecond of event time.
+   */
   static final int PER_MS = 10;
 
   private static final String CARD = "card-";
@@ -36,7 +36,9 @@ record Payments(int cards, long firstMs, boolean rekey) {
     return new Contender.Message(rekey ? "payment-" + number : payment.card(), payment);
   }
 
-  /** Counted from 0. */
+  /**
+   * Returns the zero-based index of the window that contains the given time.
+   */
   int window(long timeMs) {
     return Math.toIntExact((timeMs - firstMs) / Job.WINDOW.toMillis());
   }

@@ -16,9 +16,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares results with the events that were sent. A cell is what has one count: a card, a card in
- * a window, or a payment with its one fee. Every result has to raise its cell, and never beyond the
- * number of its events. Thread-safe.
+ * Verifies results against the events that were sent. A cell is the unit that has one count: a card, a card in a window, or a payment with its single fee. Every result must increase the count of its cell, and never beyond the cell's number of events. Thread-safe.
  */
 final class Recount implements Results {
   private static final int ID_AT = "{\"id\":".length();
@@ -35,7 +33,9 @@ final class Recount implements Results {
 
   private record Awaited(int count, LongConsumer readAtNanos) {}
 
-  /** Events have numbers below {@code mostEvents}. */
+  /**
+   * All event numbers must be less than {@code mostEvents}.
+   */
   Recount(Payments payments, Job.Shape shape, int mostEvents) {
     this.payments = payments;
     this.shape = shape;
@@ -52,7 +52,9 @@ final class Recount implements Results {
     this.feeHashes = new int[shape == Job.Shape.STATELESS ? cells : 0];
   }
 
-  /** So many events from the first one on are in the input. */
+  /**
+   * Registers that the given number of events, starting with the first, are in the input.
+   */
   synchronized Recount expectFirst(int events) {
     for (int number = 0; number < events; number++) {
       add(payments.get(number));
@@ -60,7 +62,9 @@ final class Recount implements Results {
     return this;
   }
 
-  /** An event is about to be sent. Tells when a result includes it, unless it is filtered out. */
+  /**
+   * Registers an event that is about to be sent. The callback receives the time at which a result includes the event, unless the event is filtered out.
+   */
   synchronized void expect(int number, LongConsumer readAtNanos) {
     int cell = add(payments.get(number));
     if (cell >= 0) {
@@ -70,7 +74,9 @@ final class Recount implements Results {
     }
   }
 
-  /** Its cell; negative if it has no result. */
+  /**
+   * Registers the payment and returns its cell, or a negative value if the payment produces no result.
+   */
   private int add(Payment payment) {
     int cell;
     if (shape != Job.Shape.STATELESS) {
@@ -91,7 +97,9 @@ final class Recount implements Results {
     return window * payments.cards() + Payments.numberOf(card);
   }
 
-  /** Parses only the id: this process shares the cores with those that it measures. */
+  /**
+   * Parses only the ID, because this process shares the CPU cores with the processes under test.
+   */
   @Override
   public synchronized void fee(byte[] json) {
     int id = 0;
@@ -153,10 +161,9 @@ final class Recount implements Results {
   }
 
   /**
-   * Waits until the results include all events, or the time is up.
-   *
-   * @return how many they do not include
-   * @throws IllegalStateException if one was wrong
+   * Waits until the results include all events or the timeout elapses.
+   * @return the number of events that the results do not include yet
+   * @throws IllegalStateException if a result was wrong, or if sending or reading failed
    */
   synchronized long await(Duration most) throws InterruptedException {
     long deadline = System.nanoTime() + most.toNanos();

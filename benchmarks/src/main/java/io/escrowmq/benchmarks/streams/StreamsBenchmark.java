@@ -26,8 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Measures the sides, each with a server of its own, and prints them beside each other. They take
- * turns, because a machine that others share is faster in one minute than in the next.
+ * Measures each side on its own server and prints the results next to each other. The sides alternate, because the speed of a shared machine varies from minute to minute.
  */
 public final class StreamsBenchmark {
   private static final String LOGGING_PROPERTY = "logback.configurationFile";
@@ -52,9 +51,8 @@ public final class StreamsBenchmark {
   private record Side(String name, Measurements measurements, Map<String, Double> figures) {}
 
   /**
-   * Reads the options.
-   *
-   * @throws IllegalArgumentException if one is wrong
+   * Parses the options.
+   * @throws IllegalArgumentException if an option is invalid
    */
   public StreamsBenchmark(Setup setup) {
     this.setup = setup;
@@ -69,7 +67,7 @@ public final class StreamsBenchmark {
         && !(parts.equals(List.of("backlog")) && topologies.equals(List.of("stateless")))) {
       throw new IllegalArgumentException("--side loop needs --what backlog --topology stateless");
     }
-    // In the past, but not so far that a server deletes results for their age.
+    // In the past, but not so far back that a server's retention deletes the results.
     Instant first = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(2));
     boolean rekey = chosen("rekey", "no", "yes").equals(List.of("yes"));
     this.sizes =
@@ -98,7 +96,9 @@ public final class StreamsBenchmark {
     return Integer.parseInt(text);
   }
 
-  /** Fails if a result is wrong or missing, and then leaves the logs. */
+  /**
+   * Runs the benchmark. Fails and keeps the logs if a result is wrong or missing.
+   */
   public void run() throws Exception {
     Path logging = Files.writeString(setup.directory().resolve("streams-logback.xml"), LOGGING);
     System.setProperty(LOGGING_PROPERTY, logging.toString());
@@ -124,12 +124,14 @@ public final class StreamsBenchmark {
     }
   }
 
-  /** Its module is built only for this command, so it is not on the class path. */
+  /**
+   * Loads the Kafka side. Its module is built only for this command, so it is not on the class path.
+   */
   private static Contender.Provider kafka() throws IOException {
     Path built = Path.of(System.getProperty("escrowmq.kafka", "benchmarks/kafka"), "target");
     if (!Files.isDirectory(built.resolve("lib"))) {
       throw new IOException(
-          "Kafka is not in " + built + "; ./mq bench streams fetches it, or say --side escrowmq");
+          "Kafka was not found in " + built + "; run ./mq bench streams to fetch it, or pass --side escrowmq");
     }
     List<URL> path = new ArrayList<>(List.of(built.resolve("classes").toUri().toURL()));
     try (Stream<Path> jars = Files.list(built.resolve("lib"))) {
@@ -139,7 +141,7 @@ public final class StreamsBenchmark {
     }
     ClassLoader loader =
         new URLClassLoader(path.toArray(URL[]::new), StreamsBenchmark.class.getClassLoader());
-    // Kafka's clients look for their own classes there.
+    // Kafka clients load their classes through the context class loader.
     Thread.currentThread().setContextClassLoader(loader);
     return ServiceLoader.load(Contender.Provider.class, loader).findFirst().orElseThrow();
   }
@@ -168,7 +170,9 @@ public final class StreamsBenchmark {
     return atLeast(1, "queues", 4);
   }
 
-  /** Starts the next side's server, and measures when all are there. */
+  /**
+   * Recursively starts the server of each side and measures when all are running.
+   */
   private void start(List<Contender.Provider> providers, String durability, List<Side> started)
       throws Exception {
     if (started.size() == providers.size()) {
@@ -209,7 +213,9 @@ public final class StreamsBenchmark {
     }
   }
 
-  /** Warms the next side up. When all are warm, they make the same number of passes, in turns. */
+  /**
+   * Recursively warms up each side. When all are warm, they alternate for the same number of passes.
+   */
   private void backlog(List<Side> all, String topology, List<Measurements.Backlog> warm)
       throws Exception {
     if (warm.size() < all.size()) {

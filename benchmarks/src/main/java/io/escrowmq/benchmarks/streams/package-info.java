@@ -1,6 +1,5 @@
 /**
- * {@code ./mq bench streams}: the streams library beside Kafka Streams, whose side is in {@code
- * benchmarks/kafka}. Start at {@link io.escrowmq.benchmarks.streams.StreamsBenchmark}.
+ * {@code ./mq bench streams}: compares the streams library with Kafka Streams, whose side is in {@code benchmarks/kafka}. Start at {@link io.escrowmq.benchmarks.streams.StreamsBenchmark}.
  */
 @NullMarked
 package io.escrowmq.benchmarks.streams;

@@ -1,4 +1,6 @@
-/** What {@code ./mq} adds to the JVM of Maven, so that builds are faster: {@code KeptChecks}. */
+/**
+ * Contains {@code KeptChecks}, which {@code ./mq} adds to Maven's JVM to speed up builds.
+ */
 @NullMarked
 package io.escrowmq.kept;
 

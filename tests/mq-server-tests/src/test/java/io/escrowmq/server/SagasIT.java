@@ -152,7 +152,7 @@ final class SagasIT {
     assertThat(as("bob", saga + "/withdraw", "{\"reason\":\"it is booked\"}").statusCode())
         .isEqualTo(200);
     assertThat(as("ann", saga + "/answer", done).statusCode()).isEqualTo(202);
-    assertThat(as("ann", saga + "/answer", done).body()).contains("takes another operator");
+    assertThat(as("ann", saga + "/answer", done).body()).contains("a second operator must confirm it");
     assertThat(as("bob", saga + "/answer", done.replace("{}", "7")).statusCode()).isEqualTo(409);
     assertThat(as("bob", saga + "/answer", done).statusCode()).isEqualTo(200);
     assertThat(JSON.readTree(as("bob", saga, "").body()).at("/saga/steps/1/state").asString())

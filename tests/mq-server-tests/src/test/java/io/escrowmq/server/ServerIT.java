@@ -259,7 +259,7 @@ final class ServerIT {
     assertThat(server.json("/api/v1/cluster/status").path("well").asBoolean()).isTrue();
     HttpResponse<String> refused = server.request("POST", "/api/v1/cluster/drain", "");
     assertThat(refused.statusCode()).isEqualTo(409);
-    assertThat(refused.body()).contains("nobody else can serve it");
+    assertThat(refused.body()).contains("no other server can take over");
     assertThat(server.request("DELETE", "/api/v1/cluster/drain", "").statusCode()).isEqualTo(409);
   }
 
@@ -282,7 +282,7 @@ final class ServerIT {
     assertThat(CliRun.of("cluster", "status", data).out()).contains("has its store for itself");
     CliRun drained = CliRun.of("cluster", "drain", data);
     assertThat(drained.code()).isEqualTo(4);
-    assertThat(drained.err()).contains("nobody else can serve it");
+    assertThat(drained.err()).contains("no other server can take over");
     assertThat(CliRun.of("doctor", data).out()).contains("disk sync");
     CliRun missing = CliRun.of("message", "get", "--topic", "t", "--id", "none", data);
     assertThat(missing.code()).isEqualTo(3);

@@ -29,7 +29,7 @@ final class StartFailureIT {
     assertThat(refusal("--escrowmq.remoting.port=70000"))
         .contains("escrowmq.remoting.port is 0 to 65535, not 70000");
     assertThat(refusal("--escrowmq.intake.bank.topics=orders,*-eu"))
-        .contains("escrowmq.intake.bank.topics has '*-eu', which fits no topic");
+        .contains("escrowmq.intake.bank.topics has '*-eu', which is not a valid topic pattern");
   }
 
   @Test

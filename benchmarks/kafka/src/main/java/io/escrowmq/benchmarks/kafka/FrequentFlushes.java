@@ -5,8 +5,7 @@ import org.apache.kafka.streams.state.RocksDBConfigSetter;
 import org.rocksdb.Options;
 
 /**
- * A store survives a kill only as far as RocksDB has flushed it. With the usual write buffer of 16
- * MiB, that may be never: then even a transactional store is restored from the start.
+ * Makes RocksDB flush often. A state store survives a kill only up to its last flush. With the default write buffer of 16 MiB a flush may never happen, and then even a transactional store is restored from the beginning.
  */
 public final class FrequentFlushes implements RocksDBConfigSetter {
   private static final long WRITE_BUFFER_BYTES = 1 << 20;
@@ -18,6 +17,6 @@ public final class FrequentFlushes implements RocksDBConfigSetter {
 
   @Override
   public void close(String store, Options options) {
-    // It has made nothing that has to be closed.
+    // No resources were created, so there is nothing to close.
   }
 }

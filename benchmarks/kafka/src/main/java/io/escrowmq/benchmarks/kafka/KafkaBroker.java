@@ -8,14 +8,18 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 
-/** Formats a new directory and runs a broker on it, until the input of the process ends. */
+/**
+ * Formats a new directory and runs a broker on it until standard input ends.
+ */
 public final class KafkaBroker {
   static final String STARTED = "the broker has started";
 
   private KafkaBroker() {}
 
-  /** Takes the file with the settings. */
-  @SuppressWarnings("CatchAndPrintStackTrace") // Its error stream is its log.
+  /**
+   * The only argument is the path of the settings file.
+   */
+  @SuppressWarnings("CatchAndPrintStackTrace") // Standard error is the log of this process.
   public static void main(String[] arguments) {
     try {
       String[] format = {"format", "--cluster-id=" + Uuid.randomUuid(), "--config", arguments[0]};

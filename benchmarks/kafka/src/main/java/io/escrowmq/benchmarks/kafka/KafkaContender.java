@@ -34,7 +34,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Kafka's side: one process that is broker and controller, on the loopback address. */
+/**
+ * The Kafka side of the comparison: one process that is both broker and controller, on the loopback address.
+ */
 final class KafkaContender implements Contender {
   private static final String HOST = "127.0.0.1";
   private static final String LIBRARIES =
@@ -93,7 +95,7 @@ final class KafkaContender implements Contender {
     while (!Files.readString(log, ISO_8859_1).contains(KafkaBroker.STARTED)) {
       if (process.waitFor(Duration.ofMillis(100)) || System.nanoTime() - deadline > 0) {
         process.destroyForcibly();
-        throw new IOException("Kafka's broker does not start; see " + log);
+        throw new IOException("the Kafka broker did not start; see " + log);
       }
     }
     return process;
@@ -153,12 +155,14 @@ final class KafkaContender implements Contender {
     long deadline = System.nanoTime() + START_PATIENCE.toNanos();
     while (!hasLeaders(topic)) {
       if (broker.waitFor(Duration.ofMillis(20)) || System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException("Kafka's broker does not serve the topic " + topic);
+        throw new IllegalStateException("the Kafka broker does not serve the topic " + topic);
       }
     }
   }
 
-  /** The broker hears of a topic a moment after the controller has made it. */
+  /**
+   * Returns whether the broker serves all partitions. It learns of a topic shortly after the controller has created it.
+   */
   private boolean hasLeaders(String topic) throws ExecutionException, InterruptedException {
     try {
       var _ = admin.listOffsets(ends(topic)).all().get();

@@ -14,7 +14,9 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A thread that reads the results of a job. It is in no group, which spares Kafka some work. */
+/**
+ * A thread that reads the results of a job. It does not join a consumer group, which saves Kafka some work.
+ */
 final class KafkaReader implements AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(100);
 
@@ -27,7 +29,7 @@ final class KafkaReader implements AutoCloseable {
     List<TopicPartition> all =
         IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(job.output(), i)).toList();
     consumer.assign(all);
-    // Connects now, not in the measured time.
+    // Connect here, outside the measured time.
     all.forEach(consumer::position);
     this.thread = Thread.ofPlatform().daemon().start(() -> read(consumer, job.shape(), results));
   }
@@ -54,7 +56,9 @@ final class KafkaReader implements AutoCloseable {
     }
   }
 
-  /** The number at the end: a count, or the start of a window behind its key. */
+  /**
+   * Returns the trailing long, which is a count or the window start that follows a key.
+   */
   private static long last(byte[] bytes) {
     return ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES);
   }

@@ -5,9 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** All that is not Kafka's default, as {@code key=value}. The README says why. */
+/**
+ * All settings that differ from Kafka's defaults, as {@code key=value}. The README gives the reasons.
+ */
 final class KafkaSettings {
-  /** What a single broker needs. */
+  /**
+   * The settings that a single-node cluster requires.
+   */
   static final List<String> ALONE =
       List.of(
           "process.roles=broker,controller",
@@ -25,11 +29,13 @@ final class KafkaSettings {
       List.of(
           "offsets.topic.num.partitions=4",
           "transaction.state.log.num.partitions=4",
-          // With 0, the first thread begins alone, and a rebalance falls into the measured time.
+          // With 0, the first thread starts alone and a rebalance occurs during the measurement.
           "group.initial.rebalance.delay.ms=300",
           "add.partitions.to.txn.retry.backoff.ms=1");
 
-  /** The default of every topic, the internal ones too. */
+  /**
+   * Syncs every message. This becomes the default for all topics, including the internal ones.
+   */
   static final String SYNCED = "log.flush.interval.messages=1";
 
   static final List<String> APPLICATION =
@@ -58,7 +64,9 @@ final class KafkaSettings {
 
   private KafkaSettings() {}
 
-  /** Kafka Streams trades rate for latency, so each part gets what suits it. */
+  /**
+   * Returns the settings tuned for one measurement, because Kafka Streams trades throughput against latency.
+   */
   static List<String> of(Job.Part part) {
     return switch (part) {
       case BACKLOG ->
@@ -75,14 +83,16 @@ final class KafkaSettings {
     };
   }
 
-  /** Of two with one key, the later one counts. */
+  /**
+   * Merges the lists into a map. If a key occurs twice, the later value wins.
+   */
   static Map<String, Object> map(List<List<String>> lists) {
     Map<String, Object> all = new LinkedHashMap<>();
     for (List<String> settings : lists) {
       for (String setting : settings) {
         String[] halves = setting.split("=", 2);
         if (halves.length != 2) {
-          throw new IllegalArgumentException("a setting of Kafka is KEY=VALUE, not " + setting);
+          throw new IllegalArgumentException("a Kafka setting must have the form KEY=VALUE, but was " + setting);
         }
         all.put(halves[0], halves[1]);
       }

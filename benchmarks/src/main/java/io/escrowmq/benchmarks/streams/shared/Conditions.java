@@ -12,18 +12,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What is the same for both sides.
- *
- * @param folder for all files of one side
+ * The conditions that apply equally to both sides.
+ * @param folder the directory for all files of one side
  * @param synced whether the server syncs before it acknowledges
- * @param queues of every topic
- * @param flags of the JVMs of server and application
- * @param options of the command, without their dashes
+ * @param queues the number of queues of every topic
+ * @param flags the JVM flags of the server and the application
+ * @param options the command-line options, without their leading dashes
  */
 public record Conditions(
     Path folder, boolean synced, int queues, List<String> flags, Map<String, String> options) {
 
-  /** What is separated by spaces in an option. */
+  /**
+   * Returns the space-separated values of an option.
+   */
   public List<String> words(String option) {
     return Stream.of(options.getOrDefault(option, "").split(" "))
         .filter(word -> !word.isEmpty())
@@ -35,10 +36,9 @@ public record Conditions(
   }
 
   /**
-   * The classes of a module with some of its libraries: each further jar delays a start.
-   *
+   * Returns a class path with the classes of a module and only the selected libraries, because each additional jar slows down startup.
    * @param member a class of the module
-   * @param libraries a regular expression for the beginnings of their names
+   * @param libraries a regular expression that matches the beginning of the jar names
    */
   public static String classPath(Class<?> member, String libraries) {
     String location = member.getProtectionDomain().getCodeSource().getLocation().toString();

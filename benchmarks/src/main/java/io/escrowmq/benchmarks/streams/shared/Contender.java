@@ -3,39 +3,55 @@ package io.escrowmq.benchmarks.streams.shared;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One side: a running server, its clients, and how its application is started. For one thread. */
+/**
+ * One side of the comparison: a running server, its clients and the command line of its application. Not thread-safe.
+ */
 public interface Contender extends AutoCloseable {
-  /** Starts a side. The peer's is found by {@link java.util.ServiceLoader}. */
+  /**
+   * Starts a side. The Kafka provider is found by {@link java.util.ServiceLoader}.
+   */
   interface Provider {
     String name();
 
     Contender start(Conditions conditions) throws Exception;
   }
 
-  /** The key chooses the queue. */
+  /**
+   * An input message. The key selects the queue.
+   */
   record Message(String key, Payment payment) {
     public byte[] body() {
       return payment.json();
     }
   }
 
-  /** Those that matter, as lines for the reader of the figures. */
+  /**
+   * Returns the relevant settings as lines to print with the results.
+   */
   List<String> settings();
 
   ProcessHandle server();
 
-  /** The arguments of {@code java} for a process that runs {@link Application#serve}. */
+  /**
+   * Returns the {@code java} arguments for a process that runs {@link Application#serve}.
+   */
   List<String> application();
 
   void createTopic(String topic) throws Exception;
 
-  /** Returns when all are stored. */
+  /**
+   * Sends the messages and waits until all are stored.
+   */
   void sendAll(String topic, List<Message> messages) throws Exception;
 
-  /** Sends at once, and does not wait for the answer. */
+  /**
+   * Sends a message immediately without waiting for the response.
+   */
   void send(String topic, Message message, Consumer<Throwable> failed);
 
-  /** Reads the committed results of a job from the first one on, until that is closed. */
+  /**
+   * Reads the committed results of a job from the beginning until the returned handle is closed.
+   */
   AutoCloseable read(Job job, Results results);
 
   @Override

@@ -3,23 +3,26 @@ package io.escrowmq.benchmarks.streams.shared;
 import java.time.Duration;
 
 /**
- * What an application is to run.
- *
- * @param name of the application
- * @param input a topic
- * @param rekey whether the input has other keys than those that are counted
+ * A job for an application to run.
+ * @param name the application name
+ * @param input the input topic
+ * @param rekey whether the input keys differ from the aggregation keys
  */
 public record Job(String name, String input, Shape shape, Part part, boolean rekey) {
   public static final Duration WINDOW = Duration.ofSeconds(10);
 
-  /** A topology. */
+  /**
+   * The topology of the job.
+   */
   public enum Shape {
     STATELESS,
     COUNT,
     WINDOWED
   }
 
-  /** What is measured. A side may have other settings for each. */
+  /**
+   * The measurement that the job belongs to. A side may use different settings for each.
+   */
   public enum Part {
     BACKLOG,
     LATENCY,
@@ -30,12 +33,16 @@ public record Job(String name, String input, Shape shape, Part part, boolean rek
     return name + "-results";
   }
 
-  /** Behind a repartition topic, Kafka Streams takes the events of a slower partition for late. */
+  /**
+   * Returns the grace period of a window. It is long when re-keying, because after a repartition topic Kafka Streams treats the events of a slower partition as late.
+   */
   public Duration grace() {
     return rekey ? Duration.ofHours(1) : WINDOW;
   }
 
-  /** As an application is told it. */
+  /**
+   * Returns the line that passes this job to an application process.
+   */
   public String line() {
     return String.join(" ", name, input, shape.name(), part.name(), Boolean.toString(rekey));
   }

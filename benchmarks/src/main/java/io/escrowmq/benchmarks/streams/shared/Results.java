@@ -1,14 +1,20 @@
 package io.escrowmq.benchmarks.streams.shared;
 
-/** Hears what a consumer reads, in the order of each queue. Thread-safe. */
+/**
+ * Receives the results that a consumer reads, in the order of each queue. Thread-safe.
+ */
 public interface Results {
-  /** Stands for the start of the window where there are no windows. */
+  /**
+   * The window start that is passed for topologies without windows.
+   */
   long NO_WINDOW = -1;
 
   void fee(byte[] json);
 
   void count(String card, long windowStartMs, long count);
 
-  /** Something could not be sent or read. */
+  /**
+   * Reports a failure to send or read.
+   */
   void failed(Throwable cause);
 }

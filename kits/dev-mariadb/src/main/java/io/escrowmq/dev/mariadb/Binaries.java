@@ -9,8 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The programs of an installed MariaDB.
- *
+ * The executables of an installed MariaDB.
  * @param server {@code mariadbd}
  * @param installer {@code mariadb-install-db}
  */
@@ -31,15 +30,16 @@ record Binaries(Path server, Path installer) {
           "/usr/lib64/galera/libgalera_smm.so",
           "/usr/lib64/galera-4/libgalera_smm.so");
 
-  /** The library that makes a cluster of several servers, if it is installed. */
+  /**
+   * Returns the Galera replication library, if it is installed.
+   */
   static Optional<Path> galera() {
     return GALERA.stream().map(Path::of).filter(Files::isReadable).findFirst();
   }
 
   /**
-   * Looks on the PATH and where packages put them.
-   *
-   * @throws IllegalStateException if they are not there, with what to install
+   * Searches the PATH and the usual package directories.
+   * @throws IllegalStateException if an executable is missing; the message names the package to install
    */
   static Binaries find() {
     return new Binaries(find("mariadbd"), find("mariadb-install-db"));

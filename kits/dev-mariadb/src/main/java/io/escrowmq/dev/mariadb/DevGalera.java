@@ -12,9 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three MariaDB servers on the loopback address that replicate with Galera. Their administrator is
- * {@code root} without a password. They end with the JVM at the latest. Not thread-safe, but for
- * the URLs.
+ * Three MariaDB servers on the loopback address that replicate with Galera. The administrator is {@code root}, without a password. The servers stop at the latest when the JVM exits. Not thread-safe, except for the methods that return URLs.
  */
 public final class DevGalera implements AutoCloseable {
 
@@ -26,14 +24,18 @@ public final class DevGalera implements AutoCloseable {
 
   private static final Pattern POSITION = Pattern.compile("Recovered position: (\\S+)");
 
-  /** A node that is gone is given up after two seconds instead of five. */
+  /**
+   * Suspects an unresponsive node after two seconds instead of five.
+   */
   private static final String TIMES =
       "evs.keepalive_period=PT0.5S;evs.inactive_check_period=PT0.25S;evs.suspect_timeout=PT2S";
 
   private final Path library;
   private final List<Node> nodes = Stream.generate(Node::new).limit(NODES).toList();
 
-  /** A server, and its ports for the group, for what it has missed, and for a whole copy. */
+  /**
+   * A server and its ports for group communication, incremental state transfer and state snapshot transfer.
+   */
   private record Node(MariaDbProcess server, int groupPort, int catchUpPort, int copyPort) {
 
     Node() {
@@ -44,7 +46,9 @@ public final class DevGalera implements AutoCloseable {
           MariaDbProcess.freePort());
     }
 
-    /** Started by root, rsync becomes nobody, and has to write the data of a new node. */
+    /**
+     * When started by root, rsync runs as the user {@code nobody}, and must be able to write a new node's data.
+     */
     private static String user() {
       String self = System.getProperty("user.name");
       return self.equals("root") ? "nobody" : self;
@@ -56,10 +60,8 @@ public final class DevGalera implements AutoCloseable {
   }
 
   /**
-   * Starts the cluster; about twenty seconds.
-   *
-   * @throws IllegalStateException if the machine has no MariaDB or no Galera, with what to install,
-   *     or if they do not start
+   * Starts the cluster, which takes about twenty seconds.
+   * @throws IllegalStateException if MariaDB or Galera is missing, with the package to install, or if a server does not start
    */
   public static DevGalera start() {
     Path library =
@@ -77,9 +79,8 @@ public final class DevGalera implements AutoCloseable {
   }
 
   /**
-   * JDBC URL of a database, which is created if it does not exist. It names all nodes.
-   *
-   * @param first the node that it names first, from 0; must be running
+   * Returns a JDBC URL that lists all nodes, and creates the database if it does not exist.
+   * @param first the node to list first, counted from 0; must be running
    * @param database lower-case letters, digits and underscores
    */
   public String url(int first, String database) {
@@ -89,27 +90,35 @@ public final class DevGalera implements AutoCloseable {
         .collect(joining(",", "jdbc:mariadb://", "/" + database + "?user=root"));
   }
 
-  /** JDBC URL of one node alone, without a database. */
+  /**
+   * Returns the JDBC URL of a single node, without a database.
+   */
   public String nodeUrl(int node) {
     return nodes.get(node).server.url("");
   }
 
-  /** SIGKILL; returns when the process is gone. */
+  /**
+   * Kills a node with SIGKILL and waits for the process to exit.
+   */
   public void kill(int node) {
     nodes.get(node).server.kill();
   }
 
-  /** Starts a node that was killed, as a service manager does; returns when it is in step. */
+  /**
+   * Restarts a killed node as a service manager does, and waits until the node is synced.
+   */
   public void restart(int node) {
     String said = nodes.get(node).server.runOnce(options(node, "--wsrep-recover"));
     Matcher position = POSITION.matcher(said);
     if (!position.find()) {
-      throw new IllegalStateException("node " + node + " does not know where it was:\n" + said);
+      throw new IllegalStateException("node " + node + " did not recover its replication position:\n" + said);
     }
     start(node, "--wsrep-start-position=" + position.group(1));
   }
 
-  /** Ends the servers and deletes their data. */
+  /**
+   * Stops the servers and deletes their data.
+   */
   @Override
   public void close() {
     nodes.forEach(node -> node.server.close());

@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A MariaDB server on a free port of the loopback address, with data in a folder of its own,
- * syncing each commit as a real one does. Its administrator is {@code root} without a password. It
- * ends with the JVM at the latest. Not thread-safe, but for {@link #url(String)}.
+ * A MariaDB server on a free loopback port, with its own data directory. It syncs each commit, as in production. The administrator is {@code root}, without a password. The server stops at the latest when the JVM exits. Not thread-safe, except for {@link #url(String)}.
  */
 public final class DevMariaDb implements AutoCloseable {
 
@@ -18,11 +16,9 @@ public final class DevMariaDb implements AutoCloseable {
   }
 
   /**
-   * Starts a server; about two seconds.
-   *
-   * @param options of {@code mariadbd}
-   * @throws IllegalStateException if the machine has no MariaDB, with what to install, or if it
-   *     does not start
+   * Starts a server, which takes about two seconds.
+   * @param options options for {@code mariadbd}
+   * @throws IllegalStateException if MariaDB is missing, with the package to install, or if the server does not start
    */
   public static DevMariaDb start(String... options) {
     DevMariaDb database = new DevMariaDb(List.of(options));
@@ -32,8 +28,7 @@ public final class DevMariaDb implements AutoCloseable {
   }
 
   /**
-   * JDBC URL of a database, which is created if it does not exist.
-   *
+   * Returns the JDBC URL of a database, which is created if it does not exist.
    * @param database lower-case letters, digits and underscores
    */
   public String url(String database) {
@@ -41,22 +36,30 @@ public final class DevMariaDb implements AutoCloseable {
     return server.url(database);
   }
 
-  /** SIGKILL; returns when the process is gone. */
+  /**
+   * Kills the server with SIGKILL and waits for the process to exit.
+   */
   public void kill() {
     server.kill();
   }
 
-  /** SIGTERM; returns when the process is gone. */
+  /**
+   * Stops the server with SIGTERM and waits for the process to exit.
+   */
   public void stop() {
     server.stop();
   }
 
-  /** Starts again on the same data and port, after {@link #kill()} or {@link #stop()}. */
+  /**
+   * Restarts the server with the same data and port, after {@link #kill()} or {@link #stop()}.
+   */
   public void restart() {
     server.start(options, "select 1");
   }
 
-  /** Ends the server and deletes its data. */
+  /**
+   * Stops the server and deletes its data.
+   */
   @Override
   public void close() {
     server.close();

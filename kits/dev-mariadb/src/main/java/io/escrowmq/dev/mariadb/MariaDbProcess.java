@@ -21,8 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code mariadbd} on a free port of the loopback address, with data in a folder of its own.
- * Not thread-safe, but for {@link #url(String)} and {@link #execute(String)}.
+ * One {@code mariadbd} on a free loopback port, with its own data directory. Not thread-safe, except for {@link #url(String)} and {@link #execute(String)}.
  */
 final class MariaDbProcess {
 
@@ -38,7 +37,9 @@ final class MariaDbProcess {
   private final Thread atExit = Thread.ofPlatform().unstarted(this::end);
   private volatile @Nullable Process process;
 
-  /** Not started yet, and without data; it will run as this user of the machine. */
+  /**
+   * Creates an empty data directory for a server that will run as the given system user.
+   */
   MariaDbProcess(String user) {
     this.user = user;
     try {
@@ -48,7 +49,7 @@ final class MariaDbProcess {
       Files.setOwner(Files.createDirectory(data()), owner);
       Files.setOwner(folder, owner);
     } catch (IOException e) {
-      throw new UncheckedIOException("no folder for a MariaDB", e);
+      throw new UncheckedIOException("cannot create a directory for MariaDB", e);
     }
     this.log = folder.resolve("mariadbd.log");
     Runtime.getRuntime().addShutdownHook(atExit);
@@ -68,11 +69,13 @@ final class MariaDbProcess {
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     } catch (SQLException e) {
-      throw new IllegalStateException("the MariaDB for tests refused " + sql, e);
+      throw new IllegalStateException("the test MariaDB failed to execute " + sql, e);
     }
   }
 
-  /** Makes the tables of the system. */
+  /**
+   * Creates the system tables.
+   */
   void install() {
     run(
         List.of(
@@ -84,14 +87,18 @@ final class MariaDbProcess {
             "--user=" + user));
   }
 
-  /** Runs the server with options that let it end by itself; what it said. */
+  /**
+   * Runs the server with options that make it exit by itself, and returns its output.
+   */
   String runOnce(List<String> options) {
     int before = said().length();
     run(command(options));
     return said().substring(before);
   }
 
-  /** Starts the server, and waits until a query's first value is 1. */
+  /**
+   * Starts the server, and waits until the first value of the query is 1.
+   */
   void start(List<String> options, String ready) {
     Process started = started(command(options));
     process = started;
@@ -104,10 +111,12 @@ final class MariaDbProcess {
       }
     }
     kill();
-    throw new IllegalStateException("the MariaDB for tests does not start:\n" + said());
+    throw new IllegalStateException("the test MariaDB did not start:\n" + said());
   }
 
-  /** SIGKILL, to the programs that it has started too; returns when it is gone. */
+  /**
+   * Kills the server and its child processes with SIGKILL, and waits for the server to exit.
+   */
   void kill() {
     Process running = process;
     if (running != null) {
@@ -117,7 +126,9 @@ final class MariaDbProcess {
     }
   }
 
-  /** SIGTERM; returns when the process is gone. */
+  /**
+   * Stops the server with SIGTERM and waits for the process to exit.
+   */
   void stop() {
     Process running = process;
     if (running != null) {
@@ -126,7 +137,9 @@ final class MariaDbProcess {
     }
   }
 
-  /** Ends the server and deletes its data. */
+  /**
+   * Stops the server and deletes its data.
+   */
   void close() {
     Runtime.getRuntime().removeShutdownHook(atExit);
     end();
@@ -145,7 +158,7 @@ final class MariaDbProcess {
     command.add("--datadir=" + data());
     command.add("--bind-address=127.0.0.1");
     command.add("--port=" + port);
-    // Relative to the data, because the name of a socket is short.
+    // Relative to the data directory, because socket paths have a low length limit.
     command.add("--socket=socket");
     command.add("--pid-file=pid");
     command.add("--max-connections=200");
@@ -169,7 +182,7 @@ final class MariaDbProcess {
           .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
           .start();
     } catch (IOException e) {
-      throw new UncheckedIOException(command.getFirst() + " does not start", e);
+      throw new UncheckedIOException(command.getFirst() + " could not be started", e);
     }
   }
 
@@ -181,7 +194,9 @@ final class MariaDbProcess {
     }
   }
 
-  /** False as well while the server does not answer. */
+  /**
+   * Whether the query returns true. Also false while the server does not respond.
+   */
   boolean isTrue(String query) {
     try (Connection connection = DriverManager.getConnection(url("") + "&connectTimeout=3000");
         Statement statement = connection.createStatement();
@@ -194,11 +209,13 @@ final class MariaDbProcess {
 
   private static void awaitExit(Process process) {
     if (await(process, STOP_DEADLINE_MS) < 0) {
-      throw new IllegalStateException("mariadbd does not end");
+      throw new IllegalStateException("mariadbd did not exit");
     }
   }
 
-  /** The exit code, or -1 if it did not end in time. */
+  /**
+   * Returns the exit code, or -1 if the process did not exit in time.
+   */
   private static int await(Process process, long timeoutMs) {
     try {
       return process.waitFor(timeoutMs, TimeUnit.MILLISECONDS) ? process.exitValue() : -1;

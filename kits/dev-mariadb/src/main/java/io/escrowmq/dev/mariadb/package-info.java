@@ -1,7 +1,5 @@
 /**
- * A MariaDB of one's own for tests: its binaries are the machine's, its data goes away with it.
- * Start at {@link io.escrowmq.dev.mariadb.DevMariaDb}, or at {@link
- * io.escrowmq.dev.mariadb.DevGalera} for a cluster. Never part of the product.
+ * A throw-away MariaDB for tests. It uses the binaries installed on the machine, and deletes its data when it stops. Start at {@link io.escrowmq.dev.mariadb.DevMariaDb}, or at {@link io.escrowmq.dev.mariadb.DevGalera} for a cluster. Not part of the product.
  */
 @NullMarked
 package io.escrowmq.dev.mariadb;

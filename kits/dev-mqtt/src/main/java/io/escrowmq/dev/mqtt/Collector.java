@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Subscribes once, and writes down every message as an application would get it. */
+/**
+ * Subscribes once, and records every message as an application would receive it.
+ */
 public final class Collector extends Persistent {
 
   private final String filter;
@@ -18,7 +20,9 @@ public final class Collector extends Persistent {
   private final Map<String, List<Integer>> numbers = new HashMap<>();
   private volatile boolean subscribed;
 
-  /** For messages of {@link Meter}. */
+  /**
+   * Creates a subscriber for the messages of a {@link Meter}.
+   */
   public Collector(Supplier<InetSocketAddress> servers, Greeting greeting, String filter, int qos) {
     super(servers, greeting);
     this.filter = filter;
@@ -30,7 +34,7 @@ public final class Collector extends Persistent {
     if (!subscribed) {
       Frame answer = device.subscribe(filter, qos);
       if (answer.code() != qos) {
-        throw new IllegalStateException("the collector got " + answer);
+        throw new IllegalStateException("the subscriber received an unexpected SUBACK: " + answer);
       }
       subscribed = true;
     }
@@ -53,7 +57,9 @@ public final class Collector extends Persistent {
         .add(Integer.valueOf(message.text()));
   }
 
-  /** Begins with a session that has the subscription already. */
+  /**
+   * Starts with a session that already has the subscription.
+   */
   public void resume() {
     subscribed = true;
     start();
@@ -63,12 +69,16 @@ public final class Collector extends Persistent {
     return subscribed;
   }
 
-  /** What came for a path, in its order. */
+  /**
+   * Returns the numbers received on a path, in order of arrival.
+   */
   public synchronized List<Integer> numbers(String path) {
     return List.copyOf(numbers.getOrDefault(path, List.of()));
   }
 
-  /** Whether this number has come for a path. */
+  /**
+   * Whether this number was received on a path.
+   */
   public synchronized boolean has(String path, int number) {
     return numbers.getOrDefault(path, List.of()).contains(number);
   }

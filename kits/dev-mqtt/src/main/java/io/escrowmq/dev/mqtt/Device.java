@@ -18,8 +18,7 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * One connection. Every method blocks, and throws {@link UncheckedIOException} when the connection
- * has ended or nothing comes in time. For one thread; any may close it.
+ * One MQTT connection. Every method blocks, and throws {@link UncheckedIOException} when the connection is closed or a read times out. For use by one thread, but any thread may close it.
  */
 public final class Device implements AutoCloseable {
 
@@ -29,12 +28,16 @@ public final class Device implements AutoCloseable {
   private final DataInputStream in;
   private final int level;
 
-  /** Messages that came while an answer was waited for. */
+  /**
+   * Messages that arrived while the client waited for a response.
+   */
   private final Deque<Frame> early = new ArrayDeque<>();
 
   private int lastId;
 
-  /** Over a socket that is connected; nothing is sent yet. */
+  /**
+   * Wraps a connected socket. Sends nothing.
+   */
   public Device(Socket socket, int level) {
     this.socket = socket;
     this.level = level;
@@ -47,7 +50,9 @@ public final class Device implements AutoCloseable {
     }
   }
 
-  /** Nothing is sent yet. */
+  /**
+   * Opens a connection. Sends nothing.
+   */
   public static Device at(InetSocketAddress server, int level) {
     try {
       return new Device(new Socket(server.getAddress(), server.getPort()), level);
@@ -56,7 +61,9 @@ public final class Device implements AutoCloseable {
     }
   }
 
-  /** Has sent its CONNECT; the answer is the next packet. */
+  /**
+   * Opens a connection and sends CONNECT. The response is the next packet.
+   */
   public static Device greeting(InetSocketAddress server, Greeting greeting) {
     return at(server, greeting.level()).send(greeting.bytes());
   }
@@ -65,7 +72,9 @@ public final class Device implements AutoCloseable {
     return level == 5 ? Wire.counted(parts) : new byte[0];
   }
 
-  /** Waits for so long from now on. */
+  /**
+   * Sets the read timeout.
+   */
   public Device patience(Duration time) {
     try {
       socket.setSoTimeout((int) time.toMillis());
@@ -75,7 +84,9 @@ public final class Device implements AutoCloseable {
     }
   }
 
-  /** Sends parts, as for {@link Wire}. */
+  /**
+   * Sends the parts, encoded by {@link Wire}.
+   */
   public Device send(Object... parts) {
     try {
       socket.getOutputStream().write(Wire.bytes(parts));
@@ -90,7 +101,9 @@ public final class Device implements AutoCloseable {
     return send(Wire.packet(type << 4 | (type == Frame.PUBREL ? 2 : 0), (short) id));
   }
 
-  /** The next packet; empty if the server has closed the connection instead. */
+  /**
+   * Returns the next packet, or empty if the server has closed the connection.
+   */
   public Optional<Frame> read() {
     return early.isEmpty() ? fromSocket() : Optional.of(early.removeFirst());
   }
@@ -114,7 +127,9 @@ public final class Device implements AutoCloseable {
     }
   }
 
-  /** The next packet, whatever it is. */
+  /**
+   * Returns the next packet, of any type.
+   */
   public Frame next() {
     return read().orElseThrow(Device::ended);
   }
@@ -124,7 +139,7 @@ public final class Device implements AutoCloseable {
   }
 
   /**
-   * The next packet, which has to be of this type; messages before an answer are kept for later.
+   * Returns the next packet, which must have this type. Messages that arrive before an expected response are buffered.
    */
   public Frame expect(int type) {
     Frame frame = type == Frame.PUBLISH ? next() : fromSocket().orElseThrow(Device::ended);
@@ -138,7 +153,9 @@ public final class Device implements AutoCloseable {
     return frame;
   }
 
-  /** The CONNACK, which has to be a yes. */
+  /**
+   * Returns the CONNACK, which must accept the connection.
+   */
   public Frame welcome() {
     Frame answer = expect(Frame.CONNACK);
     if (answer.code() != 0) {
@@ -165,9 +182,8 @@ public final class Device implements AutoCloseable {
   }
 
   /**
-   * A PUBLISH, which is not sent.
-   *
-   * @param flags 8 for DUP, twice the QoS, 1 for RETAIN
+   * Encodes a PUBLISH packet without sending it.
+   * @param flags the sum of 8 for DUP, twice the QoS, and 1 for RETAIN
    */
   public byte[] message(int flags, int id, String path, String text, Object... properties) {
     Object packetId = (flags & 6) == 0 ? new byte[0] : (Object) (short) id;
@@ -180,18 +196,24 @@ public final class Device implements AutoCloseable {
     return send(message(2, nextId(), path, text, properties)).expect(Frame.PUBACK);
   }
 
-  /** The same for one that is retained. */
+  /**
+   * Sends a retained message with QoS 1, and returns the PUBACK.
+   */
   public Frame retain(String path, String text, Object... properties) {
     return send(message(3, nextId(), path, text, properties)).expect(Frame.PUBACK);
   }
 
-  /** Sends a message with QoS 2, with all steps. */
+  /**
+   * Sends a message with QoS 2, and completes the handshake.
+   */
   public void publishOnce(String path, String text) {
     int id = send(message(4, nextId(), path, text)).expect(Frame.PUBREC).id();
     Frame _ = say(Frame.PUBREL, id).expect(Frame.PUBCOMP);
   }
 
-  /** The next message, with all steps that its QoS has. */
+  /**
+   * Returns the next message, after acknowledging it as its QoS requires.
+   */
   public Frame take() {
     Frame message = expect(Frame.PUBLISH);
     if (message.qos() == 1) {
@@ -202,7 +224,9 @@ public final class Device implements AutoCloseable {
     return message;
   }
 
-  /** Returns when the server has read all that was sent before. */
+  /**
+   * Sends PINGREQ and waits for the response, which shows that the server has read all earlier packets.
+   */
   public void ping() {
     Frame _ = send(0xC0, 0).expect(Frame.PINGRESP);
   }
@@ -213,7 +237,9 @@ public final class Device implements AutoCloseable {
     hangUp();
   }
 
-  /** Ends without a word, and returns when the server has seen that. */
+  /**
+   * Closes the connection without DISCONNECT, and waits until the server has closed its side.
+   */
   public void hangUp() {
     try (socket) {
       socket.shutdownOutput();

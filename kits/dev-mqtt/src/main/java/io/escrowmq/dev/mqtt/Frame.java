@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** A packet of a server. The numbers are those of the standard. */
+/**
+ * A packet received from a server. The type numbers are those of the MQTT standard.
+ */
 public final class Frame {
 
   public static final int CONNACK = 2;
@@ -32,9 +34,8 @@ public final class Frame {
   private final byte[] payload;
 
   /**
-   * Reads one.
-   *
-   * @param in all of it after its length
+   * Parses a packet.
+   * @param in the bytes after the remaining length field
    */
   public Frame(int level, int first, ByteBuffer in) {
     this.first = first;
@@ -101,7 +102,9 @@ public final class Frame {
     return first >> 4;
   }
 
-  /** The lower half of its first byte. */
+  /**
+   * Returns the lower four bits of the first byte.
+   */
   public int flags() {
     return first & 0x0F;
   }
@@ -122,7 +125,9 @@ public final class Frame {
     return id;
   }
 
-  /** Of a CONNACK: whether the session was there. */
+  /**
+   * Returns the session present flag of a CONNACK.
+   */
   public boolean resumed() {
     return resumed;
   }
@@ -135,27 +140,37 @@ public final class Frame {
     return ByteBuffer.wrap(payload).asReadOnlyBuffer();
   }
 
-  /** Its payload. */
+  /**
+   * Returns the payload as UTF-8 text.
+   */
   public String text() {
     return new String(payload, UTF_8);
   }
 
-  /** Its reason code; 0 if it has none. */
+  /**
+   * Returns the reason code, or 0 if the packet has none.
+   */
   public int code() {
     return codes.isEmpty() ? 0 : codes.getFirst();
   }
 
-  /** One for each filter. */
+  /**
+   * Returns the reason codes, one for each topic filter.
+   */
   public List<Integer> codes() {
     return codes;
   }
 
-  /** The values of a property: numbers as {@code Long}, those of users as {@code name=value}. */
+  /**
+   * Returns the values of a property: numbers as {@code Long}, user properties as {@code name=value}.
+   */
   public List<Object> property(int property) {
     return properties.getOrDefault(property, List.of());
   }
 
-  /** The ids of those that it has. */
+  /**
+   * Returns the identifiers of the packet's properties.
+   */
   public Set<Integer> properties() {
     return properties.keySet();
   }

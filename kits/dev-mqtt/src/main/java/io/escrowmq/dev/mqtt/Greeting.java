@@ -3,7 +3,9 @@ package io.escrowmq.dev.mqtt;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A CONNECT that is being put together. Not thread-safe. */
+/**
+ * Builds a CONNECT packet. Not thread-safe.
+ */
 public final class Greeting {
 
   private final int level;
@@ -15,16 +17,17 @@ public final class Greeting {
   private int keepAliveSeconds;
 
   /**
-   * For a session that begins and ends with its connection.
-   *
-   * @param level 4 for 3.1.1, or 5
+   * Creates a builder for a clean session, which ends with the connection.
+   * @param level the protocol level: 4 for MQTT 3.1.1, or 5
    */
   public Greeting(int level, String clientId) {
     this.level = level;
     this.clientId = clientId;
   }
 
-  /** The same for 5.0. */
+  /**
+   * Creates a builder for a clean MQTT 5.0 session.
+   */
   public static Greeting of(String clientId) {
     return new Greeting(5, clientId);
   }
@@ -33,18 +36,24 @@ public final class Greeting {
     return level;
   }
 
-  /** Goes on with a session that is there. */
+  /**
+   * Resumes an existing session.
+   */
   public Greeting resuming() {
     flags &= ~0x02;
     return this;
   }
 
-  /** Goes on with a session that is there, and keeps it for an hour or, with 3.1.1, for ever. */
+  /**
+   * Resumes an existing session, and keeps it for an hour after disconnecting; with MQTT 3.1.1, indefinitely.
+   */
   public Greeting durable() {
     return resuming().with(0x11, 3_600L);
   }
 
-  /** With properties, as parts for {@link Wire}. */
+  /**
+   * Adds properties, given as parts for {@link Wire}.
+   */
   public Greeting with(Object... parts) {
     properties.add(parts);
     return this;
@@ -61,14 +70,18 @@ public final class Greeting {
     return this;
   }
 
-  /** With a will of QoS 1. */
+  /**
+   * Adds a will with QoS 1.
+   */
   public Greeting will(String path, String text, boolean retain, Object... willProperties) {
     flags |= 0x0C | (retain ? 0x20 : 0);
     will = Wire.bytes(Device.properties(level, willProperties), path, text);
     return this;
   }
 
-  /** The packet. */
+  /**
+   * Returns the encoded packet.
+   */
   public byte[] bytes() {
     return Wire.packet(
         0x10,

@@ -10,12 +10,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Sends 0, 1, 2 and so on to one path, several at a time, and repeats as the standard says. */
+/**
+ * Publishes 0, 1, 2 and so on to one path, with several messages in flight, and retransmits as the standard requires.
+ */
 public final class Meter extends Persistent {
 
   private static final int WINDOW = 8;
 
-  /** Few, so that they are used again all the time. */
+  /**
+   * The number of packet identifiers. Small, so that identifiers are reused constantly.
+   */
   private static final int IDS = 12;
 
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -30,7 +34,9 @@ public final class Meter extends Persistent {
   private volatile int fastUntil = Integer.MAX_VALUE;
   private int lastId;
 
-  /** Each message is retained too. */
+  /**
+   * Creates a publisher whose messages are all retained.
+   */
   public Meter(Supplier<InetSocketAddress> servers, Greeting greeting, String path, int qos) {
     super(servers, greeting);
     this.path = path;
@@ -72,7 +78,7 @@ public final class Meter extends Persistent {
 
   private void heard(Device device, Frame answer) {
     if (answer.code() != 0 || !unfinished.containsKey(answer.id())) {
-      throw new IllegalStateException("the meter got " + answer);
+      throw new IllegalStateException("the publisher received an unexpected packet: " + answer);
     }
     if (answer.type() == Frame.PUBREC) {
       released.add(answer.id());
@@ -84,19 +90,25 @@ public final class Meter extends Persistent {
     }
   }
 
-  /** How many messages are finished. */
+  /**
+   * Returns the number of fully acknowledged messages.
+   */
   public int acknowledged() {
     return acknowledged.get();
   }
 
-  /** Sends so many more as fast as it can, and then ten a second. */
+  /**
+   * Sends this many more messages at full speed, then ten per second.
+   */
   public void hurryFor(int messages) {
     fastUntil = sent.get() + messages;
   }
 
-  /** Sends a few more, and says how many there will be in all. */
+  /**
+   * Stops after a few more messages, and returns the total that will have been sent.
+   */
   public int finish() {
-    // Not fewer than it may be sending at this moment.
+    // The limit must include the messages that the publishing thread may be sending right now.
     most = sent.get() + WINDOW + 1;
     return most;
   }

@@ -9,7 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** A client that connects again and again, and insists that its session is still there. */
+/**
+ * A client that keeps reconnecting, and records a fault if the server has lost its session.
+ */
 public abstract class Persistent implements AutoCloseable {
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -27,10 +29,14 @@ public abstract class Persistent implements AutoCloseable {
     this.greeting = greeting;
   }
 
-  /** Uses a connection until it ends. */
+  /**
+   * Uses a connection until it is closed.
+   */
   abstract void use(Device connected);
 
-  /** Begins, on a thread of its own. */
+  /**
+   * Starts the client on its own thread.
+   */
   public final void start() {
     thread.start();
   }
@@ -41,7 +47,7 @@ public abstract class Persistent implements AutoCloseable {
       try (Device next = Device.greeting(servers.get(), greeting)) {
         device = Optional.of(next);
         if (!closed && !next.welcome().resumed() && welcomed > 0) {
-          fault("its session is gone at connection " + welcomed);
+          fault("the session was lost at connection " + welcomed);
         }
         connections = ++welcomed;
         if (!closed) {
@@ -60,17 +66,23 @@ public abstract class Persistent implements AutoCloseable {
     faults.add(what);
   }
 
-  /** What the server did against the standard. */
+  /**
+   * Returns the server's violations of the standard.
+   */
   public final List<String> faults() {
     return List.copyOf(faults);
   }
 
-  /** How often it was connected. */
+  /**
+   * Returns the number of connections so far.
+   */
   public final int connections() {
     return connections;
   }
 
-  /** Cuts its connection; it makes another one. */
+  /**
+   * Closes the current connection. The client then reconnects.
+   */
   public final void cut() {
     device.ifPresent(Device::close);
   }

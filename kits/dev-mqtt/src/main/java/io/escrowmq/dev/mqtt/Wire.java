@@ -5,14 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Packets out of their parts: an {@code Integer} is one byte, a {@code Short} two, a {@code Long}
- * four, a {@code String} a text after its length, and an array its bytes or its parts. Stateless.
+ * Encodes packets from parts: an {@code Integer} is one byte, a {@code Short} two, a {@code Long} four, a {@code String} is length-prefixed UTF-8, and an array contributes its bytes or its parts. Stateless.
  */
 public final class Wire {
 
   private Wire() {}
 
-  /** The parts one after the other. */
+  /**
+   * Concatenates the encoded parts.
+   */
   public static byte[] bytes(Object... parts) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (Object part : parts) {
@@ -24,13 +25,15 @@ public final class Wire {
             case String text -> bytes((short) text.getBytes(UTF_8).length, text.getBytes(UTF_8));
             case byte[] raw -> raw;
             case Object[] several -> bytes(several);
-            default -> throw new IllegalArgumentException("no part of a packet: " + part);
+            default -> throw new IllegalArgumentException("not a valid part of a packet: " + part);
           });
     }
     return out.toByteArray();
   }
 
-  /** The parts after their length: properties, or a packet without its first byte. */
+  /**
+   * Encodes the parts after their variable-length size, as used for properties and for a packet after its first byte.
+   */
   public static byte[] counted(Object... parts) {
     byte[] bytes = bytes(parts);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -43,7 +46,9 @@ public final class Wire {
     return out.toByteArray();
   }
 
-  /** A whole packet. */
+  /**
+   * Encodes a complete packet.
+   */
   public static byte[] packet(int first, Object... parts) {
     return bytes(first, counted(parts));
   }

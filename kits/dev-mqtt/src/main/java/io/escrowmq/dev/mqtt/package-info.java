@@ -1,7 +1,5 @@
 /**
- * An MQTT client for tests and measurements. It does nothing by itself, so a test can leave out any
- * step, and it shares no code with the server. Start at {@code Device}; {@code Meter} and {@code
- * Collector} keep a session through any number of connections.
+ * An MQTT client for tests and benchmarks. It sends nothing automatically, so that a test can omit any step, and it shares no code with the server. Start at {@link Device}; {@link Meter} and {@link Collector} keep a session across any number of connections.
  */
 @NullMarked
 package io.escrowmq.dev.mqtt;

@@ -19,9 +19,7 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A PostgreSQL server on a free port of the loopback address, with data in a temporary folder,
- * syncing as a real one does. It runs as root too: the library that unpacks it then starts it in a
- * user name space of its own. Thread-safe.
+ * A PostgreSQL server on a free loopback port, with data in a temporary directory. It syncs as in production. It also works as root, because the embedding library then starts it in its own user namespace. Thread-safe.
  */
 public final class DevPostgres implements AutoCloseable {
 
@@ -35,7 +33,9 @@ public final class DevPostgres implements AutoCloseable {
     this.postmaster = postmaster(server.getPort());
   }
 
-  /** Starts a server; a few seconds, the first time longer. */
+  /**
+   * Starts a server, which takes a few seconds, and longer the first time.
+   */
   public static DevPostgres start() {
     try {
       return new DevPostgres(
@@ -46,13 +46,12 @@ public final class DevPostgres implements AutoCloseable {
               .setServerConfig("max_connections", "200")
               .start());
     } catch (IOException e) {
-      throw new UncheckedIOException("the PostgreSQL for development does not start", e);
+      throw new UncheckedIOException("the development PostgreSQL did not start", e);
     }
   }
 
   /**
-   * JDBC URL of a schema, which is created if it does not exist.
-   *
+   * Returns the JDBC URL of a schema, which is created if it does not exist.
    * @param schema lower-case letters, digits and underscores
    */
   public String url(String schema) {
@@ -72,8 +71,7 @@ public final class DevPostgres implements AutoCloseable {
   }
 
   /**
-   * Lets the server crash as it does when one of its processes is killed: it drops every connection
-   * and everything in its memory, and recovers from its log.
+   * Crashes the server by killing one of its processes. The server drops all connections and its memory, and recovers from its write-ahead log.
    */
   public void crash() {
     List<Long> writers =
@@ -85,12 +83,16 @@ public final class DevPostgres implements AutoCloseable {
     signal("KILL", List.of(victims.getFirst()));
   }
 
-  /** Stops every process of the server in its tracks: connections stay open, nothing answers. */
+  /**
+   * Suspends every process of the server with SIGSTOP. Connections stay open but get no responses.
+   */
   public void pause() {
     signal("STOP", processes());
   }
 
-  /** Lets a paused server go on. */
+  /**
+   * Resumes a paused server.
+   */
   public void resume() {
     signal("CONT", processes());
   }
@@ -122,27 +124,29 @@ public final class DevPostgres implements AutoCloseable {
       }
       return found;
     } catch (SQLException e) {
-      throw new IllegalStateException("the PostgreSQL for development refused " + sql, e);
+      throw new IllegalStateException("the development PostgreSQL failed to execute " + sql, e);
     }
   }
 
-  /** The number of the server's first process, which the server itself wrote down. */
+  /**
+   * Reads the postmaster's process id from {@code postmaster.pid}.
+   */
   private static long postmaster(int port) {
     String directory = query(port, "show data_directory", row -> row.getString(1)).getFirst();
     try {
       return Long.parseLong(Files.readAllLines(Path.of(directory, "postmaster.pid")).getFirst());
     } catch (IOException e) {
-      throw new UncheckedIOException("who serves " + directory + " cannot be found out", e);
+      throw new UncheckedIOException("the process id of the server in " + directory + " cannot be read", e);
     }
   }
 
   private static void signal(String name, List<Long> pids) {
-    // The shell's own: a program of this name comes with a package that small systems lack.
+    // Uses the shell's built-in kill, because minimal systems lack the package with the executable.
     String kill =
         pids.stream().map(Object::toString).collect(joining(" ", "kill -" + name + " ", ""));
     List<String> command = List.of("sh", "-c", kill);
     try {
-      // A process that ended just now is none that could do harm.
+      // The exit code is ignored: a process may just have exited, which is harmless.
       int _ = new ProcessBuilder(command).redirectErrorStream(true).start().waitFor();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot send SIG" + name, e);
@@ -157,7 +161,7 @@ public final class DevPostgres implements AutoCloseable {
     try {
       server.close();
     } catch (IOException e) {
-      throw new UncheckedIOException("the PostgreSQL for development does not stop", e);
+      throw new UncheckedIOException("the development PostgreSQL did not stop", e);
     }
   }
 

@@ -1,6 +1,5 @@
 /**
- * A PostgreSQL of one's own for demos and tests: its binaries come with the build, its data goes
- * away with it. Start at {@link io.escrowmq.dev.postgres.DevPostgres}. Never part of the product.
+ * A throw-away PostgreSQL for demos and tests. Its binaries are Maven dependencies, and its data is deleted when it stops. Start at {@link io.escrowmq.dev.postgres.DevPostgres}. Not part of the product.
  */
 @NullMarked
 package io.escrowmq.dev.postgres;

@@ -19,17 +19,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Apache RocketMQ as child processes on loopback: a name server and brokers, small enough for a
- * test. Not thread-safe.
+ * Runs Apache RocketMQ as child processes on the loopback address: a name server and brokers, sized for a test. Not thread-safe.
  */
 public final class DevRocketMq implements AutoCloseable {
 
-  /** Which RocketMQ. */
+  /**
+   * The RocketMQ release to run.
+   */
   public enum Release {
-    /** The one that the other comparisons are made with: 5.5. */
+    /**
+     * Release 5.5, which the other comparisons use.
+     */
     NEWEST("escrowmq.dev.rocketmq", "dev-rocketmq"),
 
-    /** The last one of the old line: 4.9. */
+    /**
+     * Release 4.9, the last of the 4.x line.
+     */
     OLD_LINE("escrowmq.dev.rocketmq-4x", "dev-rocketmq-4x");
 
     private final String property;
@@ -44,7 +49,7 @@ public final class DevRocketMq implements AutoCloseable {
       Path jars = Path.of(System.getProperty(property, ""));
       if (!jars.isAbsolute() || !Files.isDirectory(jars)) {
         throw new IllegalStateException(
-            "the system property %s names '%s', which is no folder; package %s first"
+            "the system property %s names '%s', which is not a directory; package %s first"
                 .formatted(property, jars, module));
       }
       return jars;
@@ -54,7 +59,9 @@ public final class DevRocketMq implements AutoCloseable {
   private static final Duration START_DEADLINE = Duration.ofMinutes(3);
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(30);
 
-  /** What its start script opens, as far as a JDK 17 or newer wants it. */
+  /**
+   * The module options from RocketMQ's start script that JDK 17 and later need.
+   */
   private static final List<String> ACCESS =
       List.of(
           "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
@@ -64,9 +71,7 @@ public final class DevRocketMq implements AutoCloseable {
           "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
 
   /**
-   * Small files, a disk that is nearly full is none of a test's business, and little work without
-   * messages: one thread spins until the first flush of the transactions' figures, another copies
-   * the timer wheel at each flush.
+   * Settings for small files, no failure on a nearly full disk, and little idle work: one thread spins until the first flush of the transaction metrics, and another copies the timer wheel at each flush.
    */
   private static final Map<String, String> SMALL =
       Map.of(
@@ -81,11 +86,7 @@ public final class DevRocketMq implements AutoCloseable {
           "timerFlushIntervalMs", "10000");
 
   /**
-   * A broker asks its name server something every 5 s and closes their connection if the answer
-   * takes 3 s. The name server forgets the broker and its topics when the connection ends ({@code
-   * NettyRemotingClient.invokeSync}, {@code BrokerHousekeepingService}), and learns of them again
-   * after the next period, 30 s by default. On a busy machine the connection has to stay, and the
-   * period is the shortest there is.
+   * A broker sends its name server a request every 5 s, and closes the connection if the response takes 3 s. The name server then drops the broker and its topics ({@code NettyRemotingClient.invokeSync}, {@code BrokerHousekeepingService}) until the next registration, by default 30 s later. On a busy machine, these settings keep the connection open and use the minimum registration period.
    */
   private static final Map<String, String> STAYS_REGISTERED =
       Map.of("clientCloseSocketIfTimeout", "false", "registerNameServerPeriod", "10000");
@@ -106,21 +107,18 @@ public final class DevRocketMq implements AutoCloseable {
   private record Child(Process process, List<String> command, int port) {}
 
   /**
-   * Starts one with the jars that the system property {@code escrowmq.dev.rocketmq} names, and
-   * waits until it accepts connections.
-   *
-   * @param home a folder of its own
-   * @param brokers their names
-   * @param settings of each broker, besides those that make it small
+   * Starts a cluster from the jars that the system property {@code escrowmq.dev.rocketmq} names, and waits until it accepts connections.
+   * @param home a directory for this cluster only
+   * @param brokers the names of the brokers
+   * @param settings settings for every broker, in addition to those that keep it small
    */
   public static DevRocketMq start(Path home, List<String> brokers, Map<String, String> settings) {
     return start(Release.NEWEST, home, brokers, settings, Map.of());
   }
 
   /**
-   * The same with another release.
-   *
-   * @param properties system properties of every process
+   * Starts a cluster of the given release.
+   * @param properties system properties for every process
    */
   public static DevRocketMq start(
       Release release,
@@ -150,17 +148,23 @@ public final class DevRocketMq implements AutoCloseable {
     }
   }
 
-  /** What clients are configured with. */
+  /**
+   * Returns the name server address for clients.
+   */
   public String nameServer() {
     return "127.0.0.1:" + nameServerPort;
   }
 
-  /** Process id of a broker. */
+  /**
+   * Returns the process id of a broker.
+   */
   public long pid(String broker) {
     return child(broker).process().pid();
   }
 
-  /** Kills a broker with SIGKILL; returns when it is gone. */
+  /**
+   * Kills a broker with SIGKILL and waits for the process to exit.
+   */
   public void kill(String broker) {
     try {
       end(child(broker));
@@ -170,7 +174,9 @@ public final class DevRocketMq implements AutoCloseable {
     }
   }
 
-  /** Starts a killed broker on its files and port, and waits until it accepts connections. */
+  /**
+   * Restarts a killed broker with the same files and port, and waits until it accepts connections.
+   */
   public void restart(String broker) {
     Child old = child(broker);
     try {
@@ -186,7 +192,7 @@ public final class DevRocketMq implements AutoCloseable {
   private Child child(String broker) {
     Child child = children.get(broker);
     if (child == null) {
-      throw new IllegalArgumentException(broker + " is none of " + children.keySet());
+      throw new IllegalArgumentException(broker + " is not one of " + children.keySet());
     }
     return child;
   }
@@ -225,7 +231,7 @@ public final class DevRocketMq implements AutoCloseable {
   private List<String> command(String mainClass, String name, String heap, Path configuration)
       throws IOException {
     Path own = Files.createDirectories(home.resolve("home-" + name));
-    // Those of the old line do not start without.
+    // RocketMQ 4.x does not start without these files.
     Path conf = Files.createDirectories(own.resolve("conf"));
     for (String role : List.of("namesrv", "broker")) {
       Files.writeString(conf.resolve("logback_" + role + ".xml"), "<configuration/>");
@@ -276,7 +282,7 @@ public final class DevRocketMq implements AutoCloseable {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 200);
       return true;
     } catch (IOException e) {
-      // Not there yet: the caller tries again until its deadline.
+      // Not listening yet. The caller retries until its deadline.
       return false;
     }
   }
@@ -294,7 +300,9 @@ public final class DevRocketMq implements AutoCloseable {
     }
   }
 
-  /** Kills the processes: nobody needs what they hold. */
+  /**
+   * Kills the processes. Their data is not needed, so there is no graceful shutdown.
+   */
   @Override
   public void close() {
     try {

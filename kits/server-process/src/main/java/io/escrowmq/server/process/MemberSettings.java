@@ -5,7 +5,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Settings of three servers on this machine that replicate. */
+/**
+ * Creates the settings of three replicating servers on this machine.
+ */
 public final class MemberSettings {
 
   private static final int MEMBERS = 3;
@@ -13,11 +15,8 @@ public final class MemberSettings {
   private MemberSettings() {}
 
   /**
-   * One list for each server, whose names are {@code server-0} and so on. They wait for each other:
-   * start them at once.
-   *
-   * @param shards 3, so that each leads one; 2 makes the last server a witness; 1 has all messages
-   *     go to one server, the first one
+   * Returns one list of settings for each server, named {@code server-0} and so on. Start the servers together, because they wait for each other.
+   * @param shards with 3, each server leads one shard; 2 makes the last server a witness; 1 sends all messages to the first server
    */
   public static List<List<String>> of(int shards) {
     Set<String> members = new LinkedHashSet<>();

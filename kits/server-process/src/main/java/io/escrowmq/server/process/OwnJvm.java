@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A JVM that is started for one server and ends with it. */
+/**
+ * A JVM that is started for one server and exits with it.
+ */
 record OwnJvm(Process process) implements ServerJvm {
 
   private static final Duration END = Duration.ofSeconds(60);
@@ -31,7 +33,7 @@ record OwnJvm(Process process) implements ServerJvm {
 
   @Override
   public List<String> order(List<String> words) {
-    throw new IllegalStateException("only servers that were started quickly take orders");
+    throw new IllegalStateException("only servers that were started quickly accept control commands");
   }
 
   @Override
@@ -67,7 +69,9 @@ record OwnJvm(Process process) implements ServerJvm {
     }
   }
 
-  /** Waits for the end of a process. */
+  /**
+   * Waits for a process to exit, and returns whether it did so in time.
+   */
   static boolean ends(Process process, Duration atMost) {
     try {
       return process.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS);

@@ -8,17 +8,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command line that a server's jar has inside, as {@code ./mq} runs it. */
+/**
+ * Runs the command line tool in a server's jar, as {@code ./mq} does.
+ */
 public final class ServerCommand {
 
   private ServerCommand() {}
 
   /**
-   * Runs a command to its end; its complaints go to this process's own.
-   *
-   * @param words such as {@code intake}, {@code ddl}, {@code --vendor=postgresql}
-   * @return what it printed
-   * @throws IllegalStateException if it fails
+   * Runs a command to completion. Its standard error goes to that of this process.
+   * @param words the arguments, such as {@code intake}, {@code ddl}, {@code --vendor=postgresql}
+   * @return the standard output
+   * @throws IllegalStateException if the command fails
    */
   public static String run(Path jar, String... words) {
     List<String> command =
@@ -33,7 +34,7 @@ public final class ServerCommand {
       int status = process.waitFor();
       if (status != 0) {
         throw new IllegalStateException(
-            "./mq " + String.join(" ", words) + " ended with " + status);
+            "./mq " + String.join(" ", words) + " exited with status " + status);
       }
       return printed;
     } catch (IOException e) {

@@ -14,7 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipException;
 
-/** Finds a Java that runs servers: they need a newer one than the programs that use them. */
+/**
+ * Finds a Java runtime for servers, which need a newer version than client programs do.
+ */
 final class ServerJava {
 
   private static final int OLDEST = 25;
@@ -26,10 +28,8 @@ final class ServerJava {
   private ServerJava() {}
 
   /**
-   * The program {@code java}: this process's own if it is new enough, else that of a JDK which is
-   * installed where they usually are.
-   *
-   * @throws IllegalStateException if there is none, with what to do
+   * Returns the {@code java} executable: that of this process if it is new enough, otherwise that of a JDK in one of the usual locations.
+   * @throws IllegalStateException if there is none; the message gives the remedy
    */
   static String program() {
     Path own = Path.of(System.getProperty("java.home"));
@@ -84,7 +84,9 @@ final class ServerJava {
     return homes;
   }
 
-  /** By the file that every JDK has; nothing is started to find out. */
+  /**
+   * Checks the JDK's {@code release} file, without starting a process.
+   */
   private static boolean isNewEnough(Path home) {
     Path release = home.resolve("release");
     if (!Files.isReadable(release) || !Files.isExecutable(home.resolve("bin/java"))) {
@@ -98,10 +100,12 @@ final class ServerJava {
     }
   }
 
-  /** False for a server of an earlier version, which refuses settings of MQTT. */
+  /**
+   * Whether the server includes MQTT. Earlier versions do not, and reject MQTT settings.
+   */
   static boolean hasMqtt(Path jar) {
     if (!Files.isRegularFile(jar)) {
-      return false; // the start says what is wrong
+      return false; // starting the server reports the error
     }
 
     try (JarFile file = new JarFile(jar.toFile(), false)) {
@@ -110,7 +114,7 @@ final class ServerJava {
           && String.valueOf(manifest.getMainAttributes().getValue("Class-Path"))
               .contains("protocol-mqtt");
     } catch (ZipException e) {
-      return false; // the same here
+      return false; // starting the server reports the error
     } catch (IOException e) {
       throw new UncheckedIOException("the server's jar " + jar + " cannot be read", e);
     }

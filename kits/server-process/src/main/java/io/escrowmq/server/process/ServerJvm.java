@@ -6,35 +6,45 @@ import java.util.List;
 /** The JVM in which a server runs. Not thread-safe. */
 interface ServerJvm {
 
-  /** For signals and figures; whoever takes it may do anything with it. */
+  /**
+   * Returns the process, for signals and statistics. The caller may do anything with the process.
+   */
   Process process();
 
-  /** False after the server has ended, however it did. */
+  /**
+   * Whether the server is running; false after it has stopped for any reason.
+   */
   boolean serves();
 
   /**
-   * Gives the server an order of a test and waits for the answer.
-   *
-   * @throws IllegalStateException if it refuses, or has ended
+   * Sends the server a test control command and waits for the response.
+   * @throws IllegalStateException if the server rejects the command or has stopped
    */
   List<String> order(List<String> words);
 
-  /** Whether the server ends by itself within the time. */
+  /**
+   * Whether the server stops by itself within the given time.
+   */
   boolean endsWithin(Duration time);
 
   /**
-   * Ends the server as an operator does.
-   *
-   * @throws IllegalStateException if it takes longer than the patience
+   * Stops the server gracefully.
+   * @throws IllegalStateException if the timeout expires
    */
   void stop(Duration patience);
 
-  /** The same, and then the JVM, which may have something to write at its end. */
+  /**
+   * Stops the server and then the JVM gracefully, because the JVM may write files when it exits.
+   */
   void end(Duration patience);
 
-  /** Nobody needs the server any more: ends it in whatever way is quickest. */
+  /**
+   * Stops a server that is no longer needed, in the fastest way.
+   */
   void release();
 
-  /** SIGKILL; returns when the process is gone. */
+  /**
+   * Kills the JVM with SIGKILL and waits for the process to exit.
+   */
   void kill();
 }

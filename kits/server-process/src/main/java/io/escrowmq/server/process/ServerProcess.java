@@ -26,7 +26,9 @@ public final class ServerProcess implements AutoCloseable {
   private static final Duration START_DEADLINE = Duration.ofMinutes(3);
   private static final Duration STOP_DEADLINE = Duration.ofMinutes(2);
 
-  /** A JVM that was told to makes its class cache then: minutes if others build beside it. */
+  /**
+   * A JVM that was told to create its class cache does so on exit, which takes minutes if other builds run in parallel.
+   */
   private static final Duration END_DEADLINE = Duration.ofMinutes(4);
 
   private static final Duration LOOK = Duration.ofMillis(5);
@@ -34,12 +36,13 @@ public final class ServerProcess implements AutoCloseable {
   private static final int LOWEST_PORT = 10_000;
   private static final int HIGHEST_PORT = 32_000;
 
-  /** What the server says then; see {@code StartFailure}. */
+  /**
+   * The server's message when a port is in use; see {@code StartFailure}.
+   */
   private static final String PORT_TAKEN = "A port is taken";
 
   /**
-   * Little memory to touch for the first time: a young generation and a ring of the commitlog that
-   * are small save a sixth of a start. A setting of the caller's outweighs the property.
+   * Minimizes the memory touched at startup: a small young generation and a small commitlog ring save a sixth of the startup time. A setting from the caller overrides the property.
    */
   private static final List<String> QUICK_JVM =
       List.of(
@@ -47,11 +50,13 @@ public final class ServerProcess implements AutoCloseable {
           "-Xmn32m",
           "-XX:TieredStopAtLevel=1",
           "-XX:+UseSerialGC",
-          // What frameworks keep of servers that have ended.
+          // Clears the soft references that frameworks keep to stopped servers.
           "-XX:SoftRefLRUPolicyMSPerMB=10",
           "-Descrowmq.storage.commitlog.ring-bytes=8MB");
 
-  /** How the server gets a JVM: its log, then its arguments. */
+  /**
+   * Starts a server in a JVM, given the log file and the arguments.
+   */
   private interface Launcher {
     ServerJvm launch(Path log, List<String> arguments);
   }
@@ -78,16 +83,16 @@ public final class ServerProcess implements AutoCloseable {
 
   private record Ports(int nameServer, int remoting, int grpc, int http) {}
 
-  /** A server of a cluster has a port for each shard, so that one cannot be chosen for it. */
+  /**
+   * A clustered server has a port for each shard, so its broker ports cannot be chosen in advance.
+   */
   private Ports freePorts() {
     boolean cluster = settings.stream().anyMatch(it -> it.startsWith("--escrowmq.cluster."));
     return new Ports(freePort(), cluster ? 0 : freePort(), cluster ? 0 : freePort(), freePort());
   }
 
   /**
-   * A port that systems do not give to outgoing connections. Of one that they do, a client that
-   * tries to reach a stopped server may get the number for its own end: it is then connected with
-   * itself, and keeps the port for as long as it lives.
+   * Returns a free port outside the ephemeral range. With an ephemeral port, a client that reconnects to a stopped server may be assigned that port for its own end. The client then connects to itself, and occupies the port until it exits.
    */
   static int freePort() {
     int port = ThreadLocalRandom.current().nextInt(LOWEST_PORT, HIGHEST_PORT);
@@ -106,9 +111,8 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * The jar that tests are about, which the system property {@code escrowmq.server.jar} names.
-   *
-   * @throws IllegalStateException if there is none
+   * Returns the jar under test, named by the system property {@code escrowmq.server.jar}.
+   * @throws IllegalStateException if the jar does not exist
    */
   public static Path jar() {
     Path jar = Path.of(System.getProperty("escrowmq.server.jar", "")).toAbsolutePath().normalize();
@@ -122,9 +126,8 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * A new folder for the data of a server, under {@code target/servers}; its log will be beside it.
-   *
-   * @param purpose begins its name
+   * Returns a new data directory for a server, under {@code target/servers}. The server's log is written beside it.
+   * @param purpose the prefix of the parent directory's name
    */
   public static Path newFolder(String purpose) {
     try {
@@ -136,8 +139,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Starts the {@link #jar} that tests are about as {@link #startQuickly} does.
-   *
+   * Starts the {@link #jar} under test as {@link #startQuickly} does.
    * @param settings further arguments such as {@code --escrowmq.topics.auto-create=true}
    */
   public static ServerProcess start(Path dataDir, String... settings) {
@@ -145,15 +147,15 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Starts a jar with a small JVM that is there soon and not fast for long, as tests want it, and
-   * waits until it accepts messages. The JVM of a server that was stopped before is used again,
-   * unless somebody asked for its process number.
+   * Starts a jar in a small JVM tuned for startup time rather than throughput, and waits until the server accepts messages. The JVM of a previously stopped server is reused, unless a caller has accessed its process, for example for the process id.
    */
   public static ServerProcess startQuickly(Path jar, Path dataDir, List<String> settings) {
     return startWarm(jar, dataDir, quickOptions(jar), settings, false);
   }
 
-  /** The same, and the server takes the orders of a test, see {@link #order}. */
+  /**
+   * Like {@link #startQuickly}, but the server also accepts test control commands; see {@link #order}.
+   */
   public static ServerProcess startRuled(Path jar, Path dataDir, List<String> settings) {
     return startWarm(jar, dataDir, quickOptions(jar), settings, true);
   }
@@ -164,7 +166,9 @@ public final class ServerProcess implements AutoCloseable {
     return options;
   }
 
-  /** In a JVM with these options that has run a server before, if there is one. */
+  /**
+   * Starts a server, reusing an idle JVM with these options if there is one.
+   */
   static ServerProcess startWarm(
       Path jar, Path dataDir, List<String> jvmOptions, List<String> settings, boolean ruled) {
     List<String> java = command(ServerJava.program(), jvmOptions);
@@ -178,7 +182,9 @@ public final class ServerProcess implements AutoCloseable {
     return server;
   }
 
-  /** Starts a jar with JVM options of the caller's choice and waits until it accepts messages. */
+  /**
+   * Starts a jar with the given JVM options, and waits until the server accepts messages.
+   */
   public static ServerProcess start(
       Path jar, Path dataDir, List<String> jvmOptions, List<String> settings) {
     ServerProcess server =
@@ -188,8 +194,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * The same with a {@code java} command of the caller's choice, and without waiting: servers that
-   * wait for each other are launched one after the other, and then {@link #awaitReady awaited}.
+   * Starts a jar with the given {@code java} command and JVM options, without waiting. Servers that wait for each other must all be launched first, and then {@link #awaitReady awaited}.
    */
   public static ServerProcess launch(
       Path java, Path jar, Path dataDir, List<String> jvmOptions, List<String> settings) {
@@ -207,24 +212,24 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Waits until it accepts messages for the first time.
-   *
-   * @throws IllegalStateException if it ends before, or takes too long
+   * Waits until the server first accepts messages.
+   * @throws IllegalStateException if the server exits or the timeout expires
    */
   public void awaitReady() {
     awaitReadyOr(() -> ports = freePorts());
   }
 
   /**
-   * Starts again on the same directory and ports, after {@link #kill()} or {@link #stop()}. If
-   * somebody else took one of its ports meanwhile, it starts once more.
+   * Restarts the server with the same directory and ports, after {@link #kill()} or {@link #stop()}. Retries if another process has taken one of the ports.
    */
   public void restart() {
     jvm = launch();
     awaitReadyOr(() -> {});
   }
 
-  /** Starts once more, after the action, whenever a port turns out to be taken. */
+  /**
+   * Waits until the server is ready. Whenever a port is in use, runs the action and starts the server again.
+   */
   private void awaitReadyOr(Runnable ifTaken) {
     long deadline = System.nanoTime() + START_DEADLINE.toNanos();
     while (true) {
@@ -242,18 +247,24 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** The same with other settings from now on. */
+  /**
+   * Restarts the server with different settings, which also apply to later restarts.
+   */
   public void restart(List<String> otherSettings) {
     settings = List.copyOf(otherSettings);
     restart();
   }
 
-  /** SIGKILL; returns when the process is gone. */
+  /**
+   * Kills the server with SIGKILL and waits for the process to exit.
+   */
   public void kill() {
     jvm.kill();
   }
 
-  /** Stops it as SIGTERM does; returns when the server is gone. */
+  /**
+   * Stops the server gracefully, as SIGTERM does, and waits until it has stopped.
+   */
   public void stop() {
     try {
       jvm.stop(STOP_DEADLINE);
@@ -263,9 +274,8 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * SIGSTOP: the process stands still, its connections stay open.
-   *
-   * @throws IllegalStateException if it has ended by itself
+   * Suspends the process with SIGSTOP. Its connections stay open.
+   * @throws IllegalStateException if the server has already stopped
    */
   public void pause() {
     requireAlive();
@@ -273,9 +283,8 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * SIGCONT: it goes on as if nothing had happened.
-   *
-   * @throws IllegalStateException if it has ended by itself
+   * Resumes the process with SIGCONT.
+   * @throws IllegalStateException if the server has already stopped
    */
   public void resume() {
     requireAlive();
@@ -292,7 +301,9 @@ public final class ServerProcess implements AutoCloseable {
     return jvm.process().pid();
   }
 
-  /** False after the server has ended. */
+  /**
+   * Whether the server is still running.
+   */
   public boolean isAlive() {
     return jvm.serves();
   }
@@ -305,24 +316,29 @@ public final class ServerProcess implements AutoCloseable {
     return jvm.process().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
-  /** What clients are configured with. */
+  /**
+   * Returns the name server address for clients.
+   */
   public String nameServer() {
     return "127.0.0.1:" + ports.nameServer();
   }
 
-  /** Where messages are sent to. */
+  /**
+   * Returns the broker's remoting address.
+   */
   public String remoting() {
     return "127.0.0.1:" + ports.remoting();
   }
 
-  /** Where gRPC clients connect to. */
+  /**
+   * Returns the address for gRPC clients.
+   */
   public String grpc() {
     return "127.0.0.1:" + ports.grpc();
   }
 
   /**
-   * Where a listener is that the server has told of at its start.
-   *
+   * Returns the address of a listener that the server reported at startup.
    * @param role for example {@code httpMessages}
    */
   public String endpoint(String role) {
@@ -339,26 +355,30 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Gives a server of {@link #startRuled} an order of a test: to let time pass, to make requests
-   * fail, to tell what it holds. The server's class {@code TestServers} describes them.
-   *
-   * @return the lines of the answer
+   * Sends a test control command to a server started with {@link #startRuled}: to advance the clock, inject request failures or report held messages. The server's class {@code TestServers} describes the commands.
+   * @return the lines of the response
    */
   public List<String> order(String... words) {
     return jvm.order(List.of(words));
   }
 
-  /** Body of the health page, whatever its status; why it could not be read if it could not. */
+  /**
+   * Returns the body of the health endpoint regardless of status, or the reason why the request failed.
+   */
   public String health() {
     return get("/actuator/health");
   }
 
-  /** Body of a page, whatever its status; why it could not be read if it could not. */
+  /**
+   * Returns the body of a GET response regardless of status, or the reason why the request failed.
+   */
   public String get(String path) {
     return ask("GET", path, "");
   }
 
-  /** Body of the answer to a request with a JSON body, as {@link #get} gives it. */
+  /**
+   * Sends a request with a JSON body, and returns the response as {@link #get} does.
+   */
   public String ask(String method, String path, String json) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(http() + path))
@@ -376,7 +396,9 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** The file that has all that the server printed. */
+  /**
+   * Returns the file with all of the server's output.
+   */
   public Path log() {
     return log;
   }
@@ -396,7 +418,9 @@ public final class ServerProcess implements AutoCloseable {
     jvm.release();
   }
 
-  /** Ends the JVM too, gracefully. */
+  /**
+   * Stops the server and its JVM gracefully.
+   */
   void end() {
     jvm.end(END_DEADLINE);
   }
@@ -428,7 +452,7 @@ public final class ServerProcess implements AutoCloseable {
     arguments.add("--escrowmq.grpc.port=" + ports.grpc());
     arguments.add("--server.port=" + ports.http());
     if (hasMqtt && settings.stream().noneMatch(it -> it.startsWith("--escrowmq.mqtt."))) {
-      // It would take its usual port, which other servers of this machine may want.
+      // MQTT would bind its default port, which other servers on this machine may need.
       arguments.add("--escrowmq.mqtt.enabled=false");
     }
     arguments.addAll(settings);
@@ -439,7 +463,9 @@ public final class ServerProcess implements AutoCloseable {
     return dataDir.resolve("endpoints.json");
   }
 
-  /** When the server has written them, it is ready. */
+  /**
+   * Waits for the endpoints file, which the server writes when it is ready, and reads the ports.
+   */
   private void readEndpoints() {
     long deadline = System.nanoTime() + START_DEADLINE.toNanos();
     try {
@@ -456,7 +482,7 @@ public final class ServerProcess implements AutoCloseable {
       ports =
           new Ports(
               port(json, "nameServer"),
-              // A server of a cluster has a port per shard, other ones after each start.
+              // A clustered server has a port per shard, and the ports change with each start.
               json.contains("\"remoting\"") ? port(json, "remoting") : 0,
               json.contains("\"grpc\"") ? port(json, "grpc") : 0,
               port(json, "http"));

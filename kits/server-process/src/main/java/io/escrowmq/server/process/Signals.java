@@ -3,25 +3,34 @@ package io.escrowmq.server.process;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Signals to processes. Thread-safe. */
+/**
+ * Sends signals to processes. Thread-safe.
+ */
 public final class Signals {
 
   private Signals() {}
 
-  /** SIGSTOP: the process stands still, its connections stay open. */
+  /**
+   * Suspends a process with SIGSTOP. Its connections stay open.
+   */
   public static void pause(long pid) {
     send("STOP", pid);
   }
 
-  /** SIGCONT: it goes on as if nothing had happened. */
+  /**
+   * Resumes a process with SIGCONT.
+   */
   public static void resume(long pid) {
     send("CONT", pid);
   }
 
-  /** Sends one; a process that has just ended is no error. */
+  /**
+   * Sends a signal. A process that has just exited is not an error.
+   */
   private static void send(String name, long pid) {
     try {
-      // The shell's own: a program of this name comes with a package that small systems lack.
+      // Uses the shell's built-in kill, because minimal systems lack the package with the
+      // executable.
       new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)
           .redirectErrorStream(true)
           .start()

@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The class cache (JEP 483) of the servers that tests start, beside their jar: it halves a start,
- * and tests start and kill hundreds of servers. Made by the first test after a build, by a server
- * that starts for a rehearsal and nothing else; the other processes wait for it.
+ * The class cache (JEP 483) of test servers, stored beside their jar. It halves the startup time, and tests start and kill hundreds of servers. The first test after a build creates the cache with a server that only runs a warm-up; other processes wait for it.
  */
 final class StartCache {
 
   private StartCache() {}
 
-  /** The option that makes a JVM with these options use it. */
+  /**
+   * Returns the JVM option that enables the cache for a JVM with these options, and creates the cache if necessary.
+   */
   static synchronized String option(Path jar, List<String> jvmOptions) {
     Path cache = jar.resolveSibling("start-of-tests.aot");
     try (FileChannel file =
@@ -36,7 +36,7 @@ final class StartCache {
         make(cache, jar, jvmOptions);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("no class cache for " + jar, e);
+      throw new UncheckedIOException("cannot create the class cache for " + jar, e);
     }
     return "-XX:AOTCache=" + cache;
   }
@@ -58,7 +58,7 @@ final class StartCache {
     server.order("rehearse");
     server.end();
     if (!Files.exists(made)) {
-      throw new IOException("the JVM made none when the server ended:\n" + server.logTail());
+      throw new IOException("the JVM wrote no class cache when the server exited:\n" + server.logTail());
     }
     Files.move(made, cache, StandardCopyOption.REPLACE_EXISTING);
     try (Stream<Path> files = Files.walk(scratch)) {

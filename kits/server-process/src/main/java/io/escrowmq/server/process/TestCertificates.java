@@ -16,15 +16,16 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * An authority and servers' certificates from it, made by the JDK's keytool (18 or newer), as PEM
- * files. Not thread-safe.
+ * A certificate authority and server certificates signed by it, created as PEM files with the JDK's keytool (18 or newer). Not thread-safe.
  */
 public final class TestCertificates {
   private static final String PASSWORD = "only-for-tests";
 
   private final Path folder;
 
-  /** Makes an authority; its files and all others go to this folder. */
+  /**
+   * Creates a certificate authority. All files are written to the given directory.
+   */
   public TestCertificates(Path folder)
       throws IOException, InterruptedException, GeneralSecurityException {
     this.folder = folder;
@@ -32,12 +33,16 @@ public final class TestCertificates {
     write(authority(), "CERTIFICATE", keys().getCertificate("ca").getEncoded());
   }
 
-  /** What clients trust. */
+  /**
+   * Returns the authority's certificate, which clients trust.
+   */
   public Path authority() {
     return folder.resolve("ca.pem");
   }
 
-  /** The certificate that the server is told to use. */
+  /**
+   * Returns the certificate file to configure on the server.
+   */
   public Path certificate() {
     return folder.resolve("server.pem");
   }
@@ -47,12 +52,9 @@ public final class TestCertificates {
   }
 
   /**
-   * Makes a new certificate for this machine and puts it where the server looks: first the key,
-   * then the certificate.
-   *
-   * @param name its common name, used once
-   * @param life when it is valid if not from today on, as keytool wants that: {@code -startdate},
-   *     {@code -validity}
+   * Creates a certificate for this machine and replaces the server's files: first the key, then the certificate.
+   * @param name the common name, which must not be reused
+   * @param life keytool options for a validity period that does not start today: {@code -startdate}, {@code -validity}
    */
   public X509Certificate install(String name, String... life)
       throws IOException, InterruptedException, GeneralSecurityException {
@@ -65,7 +67,9 @@ public final class TestCertificates {
     return certificateIn(certificate());
   }
 
-  /** The first certificate in a PEM file. */
+  /**
+   * Returns the first certificate in a PEM file.
+   */
   public static X509Certificate certificateIn(Path file)
       throws IOException, GeneralSecurityException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -81,7 +85,9 @@ public final class TestCertificates {
     return folder.resolve("keys.p12");
   }
 
-  /** A server that looks sees the old file or the new one. */
+  /**
+   * Replaces the file by a move, so that a server reads either the old or the new content.
+   */
   private void write(Path file, String what, byte[] content) throws IOException {
     String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
     Path written = folder.resolve("written.pem");
@@ -103,7 +109,7 @@ public final class TestCertificates {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String printed = new String(process.getInputStream().readAllBytes(), US_ASCII);
     if (process.waitFor() != 0) {
-      throw new AssertionError("no key for " + subject + ": " + printed);
+      throw new AssertionError("keytool failed to create a key for " + subject + ": " + printed);
     }
   }
 }

@@ -25,16 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A JVM that runs one server after another: the classes are loaded by the first, so that the next
- * starts in a third of a second. One whose server was stopped waits for the next; one whose server
- * was killed is gone. It obeys {@code io.escrowmq.server.testing.TestServers} commands on its
- * standard input, and ends with the process that started it.
+ * A JVM that runs servers one after another. The first server loads the classes, so that the next starts in a third of a second. Stopping a server leaves the JVM idle for reuse; killing a server kills the JVM. The JVM reads {@code io.escrowmq.server.testing.TestServers} commands from its standard input, and exits with its parent process.
  */
 final class WarmJvm implements ServerJvm {
 
   private static final String MAIN = "io.escrowmq.server.testing.TestServers";
 
-  /** Has that class, beside the server's own jar, which people run without it. */
+  /**
+   * The jar with the main class. It lies beside the server's jar, which runs without it in production.
+   */
   private static final String MAIN_JAR = "mq-server-testing.jar";
 
   private static final String LINE = "escrowmq= ";
@@ -72,11 +71,10 @@ final class WarmJvm implements ServerJvm {
   }
 
   /**
-   * Starts a server in a JVM that waits, or in a new one; does not wait until it is ready.
-   *
-   * @param java the JVM with its options
-   * @param log the server's output is added to it
-   * @param ruled whether it takes orders
+   * Starts a server in an idle or new JVM, without waiting until the server is ready.
+   * @param java the {@code java} command with its options
+   * @param log the file to which the server's output is appended
+   * @param ruled whether the server accepts test control commands
    */
   static WarmJvm start(
       List<String> java, Path jar, Path log, List<String> arguments, boolean ruled) {
@@ -177,11 +175,13 @@ final class WarmJvm implements ServerJvm {
     serves = false;
     process.destroyForcibly();
     if (!OwnJvm.ends(process, ANSWER)) {
-      throw new IllegalStateException("the process does not end: " + process.pid());
+      throw new IllegalStateException("the process did not exit: " + process.pid());
     }
   }
 
-  /** Waits for the next server, unless enough do already. */
+  /**
+   * Keeps this JVM for the next server, or kills it if enough JVMs are idle.
+   */
   private void rest() {
     Deque<WarmJvm> waiting = IDLE.computeIfAbsent(command, key -> new ArrayDeque<>());
     synchronized (waiting) {
@@ -222,7 +222,9 @@ final class WarmJvm implements ServerJvm {
     }
   }
 
-  /** Answers come in the order of the questions; whatever else is printed is the JVM's. */
+  /**
+   * Reads the output. Responses arrive in the order of the commands; all other lines go to the log.
+   */
   private void read() {
     try (BufferedReader answers = process.inputReader(UTF_8)) {
       for (String line = answers.readLine(); line != null; line = answers.readLine()) {
@@ -240,7 +242,7 @@ final class WarmJvm implements ServerJvm {
     try {
       Files.writeString(log, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     } catch (NoSuchFileException deleted) {
-      // The test of the last server is over, and its folder is gone.
+      // The last server's test has finished and deleted its directory.
     }
   }
 

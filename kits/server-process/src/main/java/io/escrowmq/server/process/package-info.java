@@ -1,7 +1,5 @@
 /**
- * A server as a child process, for tests and benchmarks that must see it as a user does: by its
- * jar, its ports and its log. Start at {@link io.escrowmq.server.process.ServerProcess}. Never part
- * of the product.
+ * Runs a server as a child process, for tests and benchmarks that must see it as a user does: through its jar, ports and log. Start at {@link io.escrowmq.server.process.ServerProcess}. Not part of the product.
  */
 @NullMarked
 package io.escrowmq.server.process;

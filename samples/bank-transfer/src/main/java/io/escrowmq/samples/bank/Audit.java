@@ -9,14 +9,11 @@ import java.util.TreeMap;
 import org.jdbi.v3.core.Jdbi;
 
 /**
- * The judgement, from the databases alone: every debit has exactly one credit of the same amount
- * and a journal row that says so, there is no credit without a debit, and no money appeared or
- * vanished.
- *
- * @param debits transfers taken on the debit side
- * @param moneyBeforeCents all the money before the first transfer
- * @param moneyAfterCents all the money now
- * @param findings everything that is wrong, one line each; empty when all is well
+ * Verifies a run from the databases alone: every debit has exactly one credit of the same amount and one journal row, every credit has a debit, and the total amount of money is unchanged.
+ * @param debits the number of transfers debited
+ * @param moneyBeforeCents the total before the first transfer
+ * @param moneyAfterCents the total at the time of the audit
+ * @param findings one line for each violation; empty if there is none
  */
 record Audit(int debits, long moneyBeforeCents, long moneyAfterCents, List<String> findings) {
   private static final int MAX_FINDINGS = 10;
@@ -59,17 +56,23 @@ record Audit(int debits, long moneyBeforeCents, long moneyAfterCents, List<Strin
     return new Audit(debits.size(), moneyBeforeCents, after, List.copyOf(findings));
   }
 
-  /** Ids of the messages whose local transaction committed. */
+  /**
+   * Returns the ids of the messages whose local transaction committed.
+   */
   static Set<String> committedMessages(Jdbi debitSide) {
     return figures(debitSide, "SELECT tx_id, 1 FROM escrow_tx WHERE state = 'C'").keySet();
   }
 
-  /** Whether all is well. */
+  /**
+   * Whether the audit found no violation.
+   */
   boolean conserved() {
     return findings.isEmpty();
   }
 
-  /** The first findings, and how many more there are. */
+  /**
+   * Returns the first findings, and a line that counts the rest.
+   */
   List<String> summary() {
     if (findings.size() <= MAX_FINDINGS) {
       return findings;
@@ -83,7 +86,9 @@ record Audit(int debits, long moneyBeforeCents, long moneyAfterCents, List<Strin
     return figures(source, "SELECT 'all', SUM(balance_cents) FROM account").getOrDefault("all", 0L);
   }
 
-  /** The second column by the first. */
+  /**
+   * Runs a query and maps its first column to its second.
+   */
   private static Map<String, Long> figures(Jdbi source, String sql) {
     return source.withHandle(handle ->
         handle

@@ -21,11 +21,11 @@ public final class BankTransfer {
               return new Command.Plan(
                   options.keep(),
                   folder -> {
-                    // Before the first logger exists: both the client and the services log there.
+                    // Set before the first logger is created: both the client and the services log
+                    // to this directory.
                     System.setProperty(
                         "rocketmq.log.root", folder.resolve("client-logs").toString());
-                    // How often a consumer looks whether it got another queue. 20 s, the default,
-                    // is fine in production.
+                    // The consumer's rebalance interval. The default of 20 s is fine in production.
                     System.setProperty("rocketmq.client.rebalance.waitInterval", "2000");
                     return new DemoRun(options, folder, out);
                   });

@@ -8,17 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The command line.
- *
+ * The command line options.
  * @param serverJar the server to start as a child process; empty when {@code address} is given
  * @param java the {@code java} command that runs the server
- * @param address name server of a server that runs already; empty when the demo starts its own
- * @param transfers how many transfers to make, 20 to 1,000,000
- * @param accounts accounts on each side, 1 to 10,000
- * @param seed decides every amount, account and fault, so that a run can be repeated
- * @param kill whether to kill the server in the middle
- * @param settings further settings of the server that is started, as {@code --key=value}
- * @param cluster whether to start three servers that replicate, and to kill their leader twice
+ * @param address the name server of a running server; empty when the demo starts its own
+ * @param transfers the number of transfers, 20 to 1,000,000
+ * @param accounts the number of accounts on each side, 1 to 10,000
+ * @param seed determines every amount, account and fault, so that a run can be repeated
+ * @param kill whether to kill the server during the run
+ * @param settings further settings for the started server, as {@code --key=value}
+ * @param cluster whether to start three replicating servers and kill their leader twice
  * @param keep whether to leave the data and logs on disk
  */
 record DemoOptions(
@@ -92,7 +91,7 @@ record DemoOptions(
     }
     if (address.isPresent() && (cluster || !settings.isEmpty())) {
       throw new UsageException(
-          "--storage, --cluster and --set are for a server that the demo starts; --address names one that runs.");
+          "--storage, --cluster and --set are for a server that the demo starts; --address" + " names a running server.");
     }
     if (address.isPresent() && !address.get().matches("[^:\\s]+:\\d{1,5}")) {
       throw new UsageException("--address: expected HOST:PORT, got '" + address.get() + "'.");

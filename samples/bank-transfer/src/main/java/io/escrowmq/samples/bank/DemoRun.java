@@ -33,17 +33,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * One run of the demo:
- *
- * <ol>
- *   <li>half of the transfers, while a second instance of the debit service walks to its crash
- *       points and is killed;
- *   <li>some of the other half, then the server is killed under load and started again, while the
- *       senders go on trying;
- *   <li>with a cluster, the same again: each time the leader is killed, and the others go on;
- *   <li>a wait until every transfer has its end: the money arrived, or was never taken;
- *   <li>the audit.
- * </ol>
+ * One run of the demo: <ol> <li>half of the transfers, while a second instance of the debit service runs to its crash points and is killed; <li>part of the other half, then the server is killed under load and restarted while the senders retry; <li>with a cluster, the same again: each time the leader is killed, and the other servers take over; <li>a wait until every transfer is settled: credited, or never debited; <li>the audit. </ol>
  */
 final class DemoRun implements Command.Run {
   private static final long OPENING_BALANCE_CENTS = 10_000_00;
@@ -111,7 +101,7 @@ final class DemoRun implements Command.Run {
           e);
     } catch (MQClientException e) {
       throw new DemoFailure(
-          "The client cannot work with the server: " + e.getMessage(),
+          "The client failed to use the server: " + e.getMessage(),
           "Check that the server runs and is reachable.",
           e);
     } catch (InterruptedException e) {
@@ -125,7 +115,9 @@ final class DemoRun implements Command.Run {
     servers.ifPresent(Servers::close);
   }
 
-  /** A pool of connections to a database. */
+  /**
+   * Creates a connection pool for a database.
+   */
   static HikariDataSource connect(String url, int connections) {
     HikariConfig config = new HikariConfig();
     config.setJdbcUrl(url);
@@ -144,7 +136,7 @@ final class DemoRun implements Command.Run {
       debits.create(options.accounts(), OPENING_BALANCE_CENTS);
       credits.create(options.accounts(), OPENING_BALANCE_CENTS);
 
-      // On a server that lives longer than the demo, each run must have its own names.
+      // On a server that outlives the demo, each run needs its own topic and group names.
       String run =
           servers.isPresent() ? "" : "-" + Long.toString(begin.toEpochMilli(), Character.MAX_RADIX);
       ClientSettings debitSettings =
@@ -186,7 +178,7 @@ final class DemoRun implements Command.Run {
     bar.say(
         "Killed the second debit instance with "
             + doomedPlan.size()
-            + " transfers in its hands, half of them debited. The other instance will be asked.");
+            + " transfers in flight, half of them debited. The other instance answers the" + " check-backs.");
   }
 
   private void secondHalf(Senders senders, ProgressBar bar) throws InterruptedException {
@@ -209,22 +201,22 @@ final class DemoRun implements Command.Run {
   private void killUnderLoad(
       Servers running, List<PlannedTransfer> load, Senders senders, ProgressBar bar)
       throws InterruptedException {
-    running.leader(); // the load begins when one leads
+    running.leader(); // waits for a leader before starting the load
     int beforeKill = load.size() * 3 / 4;
     int killAfter = scoreboard.attemptedSoFar() + load.size() / 4;
     List<Future<?>> orders = new ArrayList<>(senders.order(load.subList(0, beforeKill)));
     scoreboard.await(
         () -> scoreboard.attemptedSoFar() >= killAfter, SEND_PATIENCE, running::checkAlive);
-    ServerProcess leader = running.leader(); // may be another one than before
+    ServerProcess leader = running.leader(); // the leader may have changed
     long killedMs = clock.millis();
     running.kill(leader);
     scoreboard.killed(killedMs, clock.millis());
     String killed = " with SIGKILL after " + scoreboard.attemptedSoFar() + " sends. ";
     orders.addAll(senders.order(load.subList(beforeKill, load.size())));
     if (options.cluster()) {
-      bar.say("Killed the leader" + killed + "The others go on without it.");
+      bar.say("Killed the leader" + killed + "The other servers take over.");
       awaitSuccessor(running.kills());
-      bar.say("One of them took the next message. Starting the killed one again.");
+      bar.say("One of them accepted the next message. Restarting the killed server.");
     } else {
       bar.say("Killed the server" + killed + "Starting it again.");
     }
@@ -236,7 +228,7 @@ final class DemoRun implements Command.Run {
   private void awaitSuccessor(int kills) throws InterruptedException {
     if (!scoreboard.await(() -> scoreboard.silences().size() == kills, SEND_PATIENCE, () -> {})) {
       throw new DemoFailure(
-          "No server took a message within "
+          "No server accepted a message within "
               + SEND_PATIENCE.toSeconds()
               + " s after the leader was killed.",
           "Read the logs of the servers, kept in " + workDir + ".");
@@ -259,8 +251,7 @@ final class DemoRun implements Command.Run {
       List<String> open = scoreboard.open();
       out.println();
       out.println(
-          ("Not everything was settled within %s s: %s transfers are open %s, %s of at"
-                  + " least %s unacknowledged messages came again. The audit follows.")
+          ("Not everything was settled within %s s: %s transfers are open %s, %s of at least" + " %s unacknowledged messages were redelivered. The audit follows.")
               .formatted(
                   SETTLE_PATIENCE.toSeconds(),
                   open.size(),

@@ -18,17 +18,14 @@ import java.util.concurrent.CountDownLatch;
 import org.apache.rocketmq.client.exception.MQClientException;
 
 /**
- * A second instance of the debit service, in a process of its own that the demo kills. Each
- * transfer stops at its crash point, says so on the standard output, and goes no further: when all
- * of them are there, the process gets SIGKILL.
+ * A second instance of the debit service, in a separate process that the demo kills. Each transfer blocks at its crash point and reports that on standard output. When all transfers are blocked, the demo sends SIGKILL.
  */
 final class DoomedInstance {
   /** Printed before the id of a transfer that has reached its crash point. */
   static final String AT_CRASH_POINT = "@crash-point ";
 
   /**
-   * Printed before {@code true|false} and a transfer, when this instance answered a check-back
-   * while it lived: whether it committed.
+   * Printed when this instance answers a check-back, followed by whether the debit committed ({@code true|false}) and the transfer.
    */
   static final String CHECKED = "@checked ";
 
@@ -40,8 +37,7 @@ final class DoomedInstance {
   private DoomedInstance() {}
 
   /**
-   * Arguments: name server, topic, producer group, instance name, then a fate and a transfer in
-   * each.
+   * Arguments: name server, topic, producer group, instance name, then one argument for each transfer with its scenario and its data.
    */
   public static void main(String[] arguments) throws MQClientException {
     Map<String, String> environment = System.getenv();

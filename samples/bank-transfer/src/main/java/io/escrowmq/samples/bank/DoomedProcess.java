@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The demo's side of {@link DoomedInstance}: starts it, waits until it stands at its crash points,
- * and kills it.
+ * Controls a {@link DoomedInstance}: starts the process, waits until its transfers reach their crash points, and kills it.
  */
 record DoomedProcess(Program program, int transfers) implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -38,10 +37,8 @@ record DoomedProcess(Program program, int transfers) implements AutoCloseable {
   }
 
   /**
-   * Waits until every transfer of that instance stands at its crash point, then kills it with
-   * SIGKILL.
-   *
-   * @param checks told what that instance answered while it lived
+   * Waits until every transfer of the instance has reached its crash point, then kills the process with SIGKILL.
+   * @param checks is notified of the check-backs that the instance answered before it was killed
    */
   void killAtCrashPoints(CheckObserver checks) throws InterruptedException {
     boolean reached = program.prints(DoomedInstance.AT_CRASH_POINT, transfers, PATIENCE);

@@ -1,18 +1,32 @@
 package io.escrowmq.samples.bank;
 
-/** What is going to happen to a transfer of the demo. */
+/**
+ * The scenario that the demo plans for a transfer.
+ */
 enum Fate {
-  /** Nothing special. */
+  /**
+   * No fault is injected.
+   */
   PLAIN,
-  /** The business rule of the debit side refuses it: rolled back by its sender. */
+  /**
+   * The debit side's business rule rejects the transfer, and the sender rolls back.
+   */
   REFUSED,
-  /** The debit commits and its sender does not know: settled by check-back. */
+  /**
+   * The debit commits, but the sender reports an unknown outcome. A check-back settles the transfer.
+   */
   OUTCOME_UNKNOWN,
-  /** The money arrives and the acknowledgement gets lost: delivered twice. */
+  /**
+   * The money is credited, but the acknowledgement is lost, so the message is delivered twice.
+   */
   ACKNOWLEDGEMENT_LOST,
-  /** Its sender is killed before the debit: rolled back by check-back from another instance. */
+  /**
+   * The sender is killed before the debit. Another instance answers the check-back with a rollback.
+   */
   KILLED_BEFORE_DEBIT,
-  /** Its sender is killed between debit and END: committed by check-back from another instance. */
+  /**
+   * The sender is killed between the debit and END. Another instance answers the check-back with a commit.
+   */
   KILLED_AFTER_DEBIT;
 
   /** Whether the transfer is made by the instance that will be killed. */

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Makes the living services lose what the plan says they lose. */
+/**
+ * Injects the planned lost outcomes and lost acknowledgements into the services that are not killed.
+ */
 final class PlannedFaults implements DebitFaults, CreditFaults {
   private final Scoreboard scoreboard;
   private final Set<String> outcomesLost;
@@ -26,7 +28,9 @@ final class PlannedFaults implements DebitFaults, CreditFaults {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** How many messages will have to be delivered twice. */
+  /**
+   * Returns the number of messages that must be delivered twice.
+   */
   int acknowledgementsLost() {
     return acknowledgementsLost.size();
   }

@@ -7,16 +7,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
-/** A transfer and what is going to happen to it. */
+/**
+ * A transfer and its planned scenario.
+ */
 record PlannedTransfer(Transfer transfer, Fate fate) {
   private static final int MAX_AMOUNT_CENTS = 200_00;
 
   /**
-   * Bound on the transfers in flight in the instance that is killed: each one holds a thread there.
+   * The maximum number of transfers in the instance that is killed, where each one blocks a thread.
    */
   private static final int MAX_KILLED = 40;
 
-  /** Makes the plan of a run: the same seed gives the same plan. */
+  /**
+   * Plans a run. The same seed gives the same plan.
+   */
   static List<PlannedTransfer> plan(int transfers, int accounts, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<PlannedTransfer> plan = new ArrayList<>(transfers);
@@ -40,8 +44,7 @@ record PlannedTransfer(Transfer transfer, Fate fate) {
   }
 
   /**
-   * Of twenty transfers, two are refused, one each loses its outcome, its acknowledgement, and its
-   * sender twice.
+   * Of every twenty transfers, two are rejected, one loses its outcome, one loses its acknowledgement, and two have their sender killed.
    */
   private static Fate fate(int slot) {
     return switch (slot) {

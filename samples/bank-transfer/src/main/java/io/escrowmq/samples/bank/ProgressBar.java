@@ -8,8 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows how far the demo is: one line that changes on a terminal, a plain line now and then
- * anywhere else. Messages go through {@link #say} so that they do not tear the bar.
+ * Shows the demo's progress: as one updating line on a terminal, otherwise as periodic plain lines. Print messages through {@link #say}, so that they do not corrupt the bar.
  */
 final class ProgressBar implements AutoCloseable {
   private static final int WIDTH = 40;
@@ -37,8 +36,7 @@ final class ProgressBar implements AutoCloseable {
   }
 
   /**
-   * Whether ANSI sequences are welcome: a terminal, and nobody asked for plain text (the NO_COLOR
-   * convention).
+   * Whether ANSI sequences may be used: the output is a terminal, and plain text was not requested (the NO_COLOR convention).
    */
   @SuppressWarnings(
       "SystemConsoleNull") // This runs on Java 17 too, where null means that there is no terminal.
@@ -50,8 +48,8 @@ final class ProgressBar implements AutoCloseable {
       return false;
     }
     try {
-      // Since Java 22 a console exists without a terminal, and this method tells; before, a console
-      // was a terminal.
+      // Since Java 22, a console can exist without a terminal, and this method tells the
+      // difference. Before, a console implied a terminal.
       return (boolean) Console.class.getMethod("isTerminal").invoke(console);
     } catch (NoSuchMethodException e) {
       return true;

@@ -4,7 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** The table at the end: names on the left, figures on the right. */
+/**
+ * The final report: names on the left, values on the right.
+ */
 final class ResultTable {
   private final Map<String, String> rows = new LinkedHashMap<>();
 

@@ -14,8 +14,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 
 /**
- * What the two services have reported so far. Safe for use by many threads. Only for display and
- * for waiting: whether the money is right is judged by {@link Audit}, from the databases.
+ * Tracks the events that the two services have reported. Thread-safe. Used only for display and for waiting: {@link Audit} verifies the money from the databases.
  */
 final class Scoreboard implements CreditObserver, CheckObserver {
   private static final long WAKE_UP_MS = 200;
@@ -43,15 +42,20 @@ final class Scoreboard implements CreditObserver, CheckObserver {
     }
   }
 
-  /** The server that took the messages was killed at one time and gone at another. */
+  /**
+   * Records when the leader was sent SIGKILL, and when its process had exited.
+   */
   synchronized void killed(long killedAtMs, long goneAtMs) {
     killedMs = killedAtMs;
     goneMs = goneAtMs;
   }
 
-  /** A server has stored the message of a transfer. */
+  /**
+   * Records that a server has stored the message of a transfer.
+   */
   synchronized void accepted(String txId) {
-    // Its id has the time of sending: what was sent before the kill may be reported after it.
+    // The id contains the send time. A message sent before the kill may be reported after it, and
+    // must not count.
     if (MessageClientIDSetter.getNearlyTimeFromID(txId).toInstant().toEpochMilli() > goneMs) {
       silences.add(Duration.ofMillis(clock.millis() - killedMs));
       goneMs = Long.MAX_VALUE;
@@ -59,18 +63,24 @@ final class Scoreboard implements CreditObserver, CheckObserver {
     }
   }
 
-  /** For each kill the time until a message was accepted that was sent after it. */
+  /**
+   * Returns, for each kill, the time until a server accepted a message sent after the kill.
+   */
   synchronized List<Duration> silences() {
     return List.copyOf(silences);
   }
 
-  /** A sender is done with a transfer. */
+  /**
+   * Records that a sender has finished a transfer.
+   */
   synchronized void attempted() {
     attempted++;
     notifyAll();
   }
 
-  /** A sender knows that nothing was taken. */
+  /**
+   * Records that a sender has rolled back a transfer without debiting.
+   */
   synchronized void rolledBack(Transfer transfer) {
     open.remove(transfer.id());
     notifyAll();
@@ -81,7 +91,9 @@ final class Scoreboard implements CreditObserver, CheckObserver {
     delivered.add(txId);
   }
 
-  /** Ids of all messages that the credit side got. */
+  /**
+   * Returns the ids of all messages that the credit side received.
+   */
   synchronized Set<String> delivered() {
     return Set.copyOf(delivered);
   }
@@ -101,8 +113,8 @@ final class Scoreboard implements CreditObserver, CheckObserver {
   @Override
   public synchronized void answered(Transfer transfer, boolean committed) {
     settledByCheckBack.add(transfer.id());
-    // A living sender whose message was rolled back makes the transfer with another message; a dead
-    // one does not.
+    // After a rollback, a running sender retries the transfer with a new message; a killed sender
+    // does not.
     if (!committed && sentByDoomed.contains(transfer.id())) {
       open.remove(transfer.id());
     }
@@ -117,7 +129,9 @@ final class Scoreboard implements CreditObserver, CheckObserver {
     return attempted;
   }
 
-  /** Transfers whose end is known: the money arrived, or was never taken. */
+  /**
+   * Returns the number of settled transfers: credited, or never debited.
+   */
   synchronized int settled() {
     return total - open.size();
   }
@@ -130,16 +144,17 @@ final class Scoreboard implements CreditObserver, CheckObserver {
     return duplicates;
   }
 
-  /** Ids of transfers whose end is not known yet, in order. */
+  /**
+   * Returns the sorted ids of the unsettled transfers.
+   */
   synchronized List<String> open() {
     return List.copyOf(open);
   }
 
   /**
-   * Waits until the condition holds, looking again after each report.
-   *
-   * @param alsoCheck run now and then; may throw to end the wait
-   * @return whether it holds; false when the time is over
+   * Waits until the condition holds, checking it after each reported event.
+   * @param alsoCheck runs periodically; may throw to end the wait
+   * @return whether the condition holds; false on timeout
    */
   synchronized boolean await(BooleanSupplier condition, Duration patience, Runnable alsoCheck)
       throws InterruptedException {

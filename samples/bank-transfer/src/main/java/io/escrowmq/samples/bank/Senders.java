@@ -13,7 +13,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** The customers of the debit service: threads that order transfers, one after the other. */
+/**
+ * Simulates the customers of the debit service: a pool of threads, each of which makes one transfer at a time.
+ */
 final class Senders implements AutoCloseable {
   private static final int THREADS = 8;
   private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -27,7 +29,9 @@ final class Senders implements AutoCloseable {
     this.scoreboard = scoreboard;
   }
 
-  /** Orders these transfers and returns at once. */
+  /**
+   * Submits the transfers and returns immediately.
+   */
   List<Future<?>> order(List<PlannedTransfer> transfers) {
     List<Future<?>> orders = new ArrayList<>(transfers.size());
     for (PlannedTransfer planned : transfers) {
@@ -45,7 +49,9 @@ final class Senders implements AutoCloseable {
     return null;
   }
 
-  /** Waits until all these orders are done. */
+  /**
+   * Waits until all submitted transfers have finished.
+   */
   static void await(List<Future<?>> orders) throws InterruptedException {
     for (Future<?> order : orders) {
       try {
@@ -54,7 +60,7 @@ final class Senders implements AutoCloseable {
         Throwable cause = e.getCause() == null ? e : e.getCause();
         throw new DemoFailure(
             String.valueOf(cause.getMessage()),
-            "See whether the server runs and can be reached; the log of the client is among the logs.",
+            "Check that the server is running and reachable; the client's log is with the" + " other logs.",
             cause);
       }
     }

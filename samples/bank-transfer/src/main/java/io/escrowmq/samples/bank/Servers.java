@@ -13,7 +13,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The servers of a run: one, or three that replicate, of which one leads. */
+/**
+ * The servers of a run: a single server, or three replicating servers with one leader.
+ */
 final class Servers implements AutoCloseable {
   private static final Duration LEADER_PATIENCE = Duration.ofMinutes(1);
   private static final long LOOK_PAUSE_MS = 100;
@@ -30,7 +32,9 @@ final class Servers implements AutoCloseable {
     this.folder = folder;
   }
 
-  /** Starts all of them, as the members of a cluster wait for each other, until all are ready. */
+  /**
+   * Launches all servers before waiting until they are ready, because the members of a cluster wait for each other.
+   */
   void start() throws IOException {
     if (options.cluster()) {
       for (List<String> settings : MemberSettings.of(1)) {
@@ -44,14 +48,16 @@ final class Servers implements AutoCloseable {
 
   private void launch(Path dataDir, List<String> own) throws IOException {
     List<String> settings = new ArrayList<>(own);
-    // Check-back after seconds instead of the usual half minute, so that the demo is short.
+    // Checks back sooner and more often than by default, to keep the demo short.
     settings.add("--escrowmq.transactions.check-first=2s");
     settings.add("--escrowmq.transactions.check-interval=3s");
     settings.addAll(options.settings());
     members.add(ServerProcess.launch(options.java(), jar, dataDir, fastStart(), settings));
   }
 
-  /** The options under which {@code ./mq} prepared a cache of loaded classes, if it did. */
+  /**
+   * Returns the JVM options for the class cache that {@code ./mq} prepared, if it is up to date.
+   */
   private List<String> fastStart() throws IOException {
     Path cache = Path.of(jar.toString().replaceFirst("[.]jar$", ".aot"));
     if (!Files.exists(cache)
@@ -80,12 +86,16 @@ final class Servers implements AutoCloseable {
             .formatted(server.log(), options.java()));
   }
 
-  /** The name servers' {@code host:port}, as clients want them. */
+  /**
+   * Returns the name servers' {@code host:port} list in the format that clients expect.
+   */
   String nameServers() {
     return members.stream().map(ServerProcess::nameServer).collect(Collectors.joining(";"));
   }
 
-  /** The server that takes the messages now. */
+  /**
+   * Returns the server that currently accepts messages.
+   */
   ServerProcess leader() throws InterruptedException {
     if (members.size() == 1) {
       return members.get(0);
@@ -100,11 +110,13 @@ final class Servers implements AutoCloseable {
       TimeUnit.MILLISECONDS.sleep(LOOK_PAUSE_MS);
     }
     throw new DemoFailure(
-        "None of the servers leads after " + LEADER_PATIENCE.toSeconds() + " s.",
+        "No server became leader within " + LEADER_PATIENCE.toSeconds() + " s.",
         "Read their logs, kept in " + folder + ".");
   }
 
-  /** SIGKILL: it gets no chance to finish anything. */
+  /**
+   * Kills a server with SIGKILL, without a graceful shutdown.
+   */
   void kill(ServerProcess server) {
     server.kill();
     kills++;
@@ -115,12 +127,16 @@ final class Servers implements AutoCloseable {
     await(server, server::restart);
   }
 
-  /** How often a server was killed. */
+  /**
+   * Returns the number of server kills.
+   */
   int kills() {
     return kills;
   }
 
-  /** Fails with a server's last words if it has stopped by itself. */
+  /**
+   * Fails with the end of a server's log if the server has stopped unexpectedly.
+   */
   void checkAlive() {
     for (ServerProcess member : members) {
       if (!member.isAlive()) {

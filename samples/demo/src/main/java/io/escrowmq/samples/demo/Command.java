@@ -13,45 +13,48 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A demo as a command: it has a usage, a folder that is gone afterwards, and an exit status.
- *
- * @param usage what {@code --help} prints
+ * Runs a demo as a command, with a usage text, a temporary directory and an exit status.
+ * @param usage the text that {@code --help} prints
  */
 public record Command(String usage, PrintStream out, PrintStream err) {
   private static final int CONSERVED = 0;
   private static final int FAILED = 1;
   private static final int USAGE = 2;
 
-  /** Reads the command line. */
+  /**
+   * Parses the command line.
+   */
   @FunctionalInterface
   public interface Reader {
     Plan read(List<String> arguments) throws UsageException;
   }
 
   /**
-   * A demo that may begin.
-   *
-   * @param keep whether to leave the folder with data and logs on disk
-   * @param run makes the run whose files go into the folder
+   * A demo that is ready to start.
+   * @param keep whether to leave the directory with data and logs on disk
+   * @param run creates the run, given the directory for its files
    */
   public record Plan(boolean keep, Function<Path, Run> run) {}
 
   /** One run of a demo. */
   public interface Run extends AutoCloseable {
     /**
-     * Runs it to its end.
-     *
+     * Runs the demo to completion.
      * @return whether the money was conserved
-     * @throws DemoFailure if something does not work that has nothing to do with the money
+     * @throws DemoFailure on a failure that is unrelated to the money
      */
     boolean run() throws IOException, SQLException, InterruptedException;
 
-    /** Ends all that was started; may be called by another thread, and more than once. */
+    /**
+     * Stops everything that the run started. May be called from another thread, and more than once.
+     */
     @Override
     void close();
   }
 
-  /** Does what the command line wants; returns the exit status. */
+  /**
+   * Executes the command line and returns the exit status.
+   */
   public int run(List<String> arguments, Reader reader) {
     if (arguments.contains("--help") || arguments.contains("-h")) {
       out.print(usage);
@@ -81,7 +84,7 @@ public record Command(String usage, PrintStream out, PrintStream err) {
     Run run = plan.run().apply(folder);
     AtomicBoolean keep = new AtomicBoolean(plan.keep());
     AtomicBoolean stopped = new AtomicBoolean();
-    // Also after Ctrl-C nothing stays behind.
+    // The hook also cleans up after Ctrl-C.
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(() -> {
@@ -111,7 +114,7 @@ public record Command(String usage, PrintStream out, PrintStream err) {
       err.println();
       err.println(e.getMessage());
     } catch (IOException | UncheckedIOException | SQLException e) {
-      err.println("The demo cannot go on: " + e);
+      err.println("The demo cannot continue: " + e);
       err.println("What to do: check the space on disk and run it again.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -7,8 +7,7 @@ import java.util.HexFormat;
 import org.h2.tools.Server;
 
 /**
- * Databases in files, reachable over the loopback address so that several processes can use them,
- * as in real life.
+ * An H2 server with file-based databases on the loopback address, so that several processes can share them, as in production.
  */
 public final class H2Server implements AutoCloseable {
   private final Server server;
@@ -19,11 +18,13 @@ public final class H2Server implements AutoCloseable {
     this.password = password;
   }
 
-  /** Starts one whose files go into the folder. */
+  /**
+   * Starts a server that keeps its files in the given directory.
+   */
   public static H2Server start(Path folder) throws SQLException {
     byte[] secret = new byte[16];
     new SecureRandom().nextBytes(secret);
-    // H2 has no other way to keep off the network.
+    // This system property is H2's only way to bind to the loopback address.
     System.setProperty("h2.bindAddress", "127.0.0.1");
     Server server =
         Server.createTcpServer(
@@ -33,8 +34,7 @@ public final class H2Server implements AutoCloseable {
   }
 
   /**
-   * The JDBC URL of a database, which is made when it is first used. It has the password in it:
-   * give it to other processes in their environment, where others cannot read it.
+   * Returns the JDBC URL of a database, which is created on first use. The URL contains the password, so pass it to other processes in their environment, which other users cannot read.
    */
   public String url(String database) {
     return "jdbc:h2:tcp://127.0.0.1:%s/./%s;USER=bank;PASSWORD=%s"

@@ -2,11 +2,15 @@ package io.escrowmq.samples.demo;
 
 import java.util.Locale;
 
-/** Amounts as people read them. */
+/**
+ * Formats amounts of money for display.
+ */
 public final class Money {
   private Money() {}
 
-  /** {@code 1,234.50} for 123450 cents. */
+  /**
+   * Formats an amount, for example 123450 cents as {@code 1,234.50}.
+   */
   public static String text(long cents) {
     return String.format(
         Locale.ROOT,

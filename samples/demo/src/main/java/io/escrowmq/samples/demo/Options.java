@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The options that a demo was given: those of its own, and {@code --server-jar}, {@code --java},
- * {@code --storage}, {@code --set} and {@code --keep}, which all demos have.
+ * The parsed command line of a demo: its own options, and those that all demos have: {@code --server-jar}, {@code --java}, {@code --storage}, {@code --set} and {@code --keep}.
  */
 public final class Options {
   private static final Set<String> VALUED = Set.of("--server-jar", "--java", "--storage", "--set");
@@ -23,10 +22,9 @@ public final class Options {
   private Options() {}
 
   /**
-   * Reads a command line.
-   *
+   * Parses a command line.
    * @param flags the demo's own options without a value
-   * @param valued its own options that want one
+   * @param valued the demo's own options that require a value
    */
   public static Options of(List<String> arguments, Set<String> flags, Set<String> valued)
       throws UsageException {
@@ -63,7 +61,9 @@ public final class Options {
     return (whole ? "--" : "--escrowmq.") + text;
   }
 
-  /** Whether the option is there. */
+  /**
+   * Whether the option was given.
+   */
   public boolean has(String option) {
     return given.containsKey(option);
   }
@@ -72,7 +72,9 @@ public final class Options {
     return Optional.ofNullable(given.get(option));
   }
 
-  /** A whole number within these limits, or the usual one if the option is not there. */
+  /**
+   * Returns an integer option within the given limits, or the default if the option was not given.
+   */
   public long number(String option, long usual, long least, long most) throws UsageException {
     String text = given.getOrDefault(option, Long.toString(usual));
     try {
@@ -86,12 +88,16 @@ public final class Options {
     throw new UsageException(option + ": " + text + " is outside " + least + " to " + most + ".");
   }
 
-  /** Settings of the server, as {@code --key=value}. */
+  /**
+   * Returns the server settings, as {@code --key=value}.
+   */
   public List<String> settings() {
     return List.copyOf(settings);
   }
 
-  /** The server to start. */
+  /**
+   * Returns the jar of the server to start, if one was given.
+   */
   public Optional<Path> serverJar() throws UsageException {
     Optional<Path> jar = value("--server-jar").map(Path::of);
     if (jar.isPresent() && !Files.isRegularFile(jar.get())) {
@@ -101,7 +107,9 @@ public final class Options {
     return jar;
   }
 
-  /** A {@code java} command: the one that runs this program unless another one was given. */
+  /**
+   * Returns the {@code java} command that was given, or else the one that runs this program.
+   */
   public Path java() throws UsageException {
     Path java =
         value("--java")

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** An application in a process of its own, to be killed. What it prints goes into a file. */
+/**
+ * An application in a separate process, which a demo can kill. Its output goes to a file.
+ */
 public final class Program implements AutoCloseable {
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(30);
   private static final long LOOK_MS = 100;
@@ -30,11 +32,10 @@ public final class Program implements AutoCloseable {
   }
 
   /**
-   * Starts a class of this process's class path.
-   *
-   * @param java the command that runs it
-   * @param environment what others on this machine must not read, such as passwords
-   * @param log for its output; the messaging client's own log goes beside it
+   * Starts a main class from this process's class path.
+   * @param java the {@code java} command
+   * @param environment values that other users of this machine must not read, such as passwords
+   * @param log the file for the output; the messaging client's own log is written beside it
    */
   public static Program start(
       Path java, Class<?> main, List<String> arguments, Map<String, String> environment, Path log)
@@ -59,16 +60,20 @@ public final class Program implements AutoCloseable {
     return new Program(builder.start(), log);
   }
 
-  /** All lines that it has printed so far. */
+  /**
+   * Returns all lines printed so far.
+   */
   public List<String> lines() {
     try {
-      return Files.readString(log, ISO_8859_1).lines().toList(); // a charset that takes any byte
+      return Files.readString(log, ISO_8859_1).lines().toList(); // this charset decodes any byte
     } catch (IOException e) {
       throw new UncheckedIOException("the output of a program cannot be read", e);
     }
   }
 
-  /** Waits until so many of its lines begin with this; false if they do not in time. */
+  /**
+   * Waits until the given number of lines start with the prefix. Returns false if the timeout expires or the process exits first.
+   */
   public boolean prints(String beginning, int lines, Duration patience)
       throws InterruptedException {
     long deadline = System.nanoTime() + patience.toNanos();
@@ -80,7 +85,9 @@ public final class Program implements AutoCloseable {
     return true;
   }
 
-  /** Its last lines and where all of them are, for somebody who asks why it does not work. */
+  /**
+   * Returns the last lines of the output, for error messages.
+   */
   public String lastLines() {
     List<String> lines = lines();
     return String.join("\n  ", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
@@ -94,23 +101,31 @@ public final class Program implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** How it ended. */
+  /**
+   * Returns the exit code.
+   */
   public int exitCode() {
     return process.exitValue();
   }
 
-  /** Whether SIGKILL ended it. */
+  /**
+   * Whether the process was killed by SIGKILL.
+   */
   public boolean wasKilled() {
     return exitCode() == KILLED;
   }
 
-  /** SIGKILL: it gets no chance to finish anything. Returns when it is gone. */
+  /**
+   * Kills the process with SIGKILL and waits for it to exit.
+   */
   public void kill() {
     process.destroyForcibly();
     process.onExit().join();
   }
 
-  /** SIGTERM: it finishes what it is doing. */
+  /**
+   * Stops the process gracefully with SIGTERM, and kills it after a timeout.
+   */
   @Override
   public void close() {
     process.destroy();

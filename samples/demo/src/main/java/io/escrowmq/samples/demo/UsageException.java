@@ -2,7 +2,9 @@ package io.escrowmq.samples.demo;
 
 import java.io.Serial;
 
-/** The command line makes no sense. The message says what is wrong with it. */
+/**
+ * The command line is invalid. The message gives the reason.
+ */
 public final class UsageException extends Exception {
   @Serial private static final long serialVersionUID = 1L;
 

@@ -3,10 +3,14 @@ package io.escrowmq.samples.demo;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** How a demo waits. */
+/**
+ * Polls a condition until it holds or a timeout expires.
+ */
 public final class Waiting {
 
-  /** Less than the grace in the demo of streams: it gives up before a payment could be late. */
+  /**
+   * Shorter than the grace period in the streams demo, so that the demo fails before a payment could count as late.
+   */
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private static final long LOOK_MS = 100;
@@ -21,7 +25,9 @@ public final class Waiting {
     }
   }
 
-  /** False if the time is up before. */
+  /**
+   * Waits for the condition. Returns false if the timeout expires first.
+   */
   public static boolean comes(BooleanSupplier condition, Duration patience)
       throws InterruptedException {
     long deadline = System.nanoTime() + patience.toNanos();

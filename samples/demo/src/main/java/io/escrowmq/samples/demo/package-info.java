@@ -1,6 +1,5 @@
 /**
- * What the demos around the samples have in common; the samples know nothing of it. Start at {@link
- * io.escrowmq.samples.demo.Command}.
+ * The code that the demos share. The samples that they run do not depend on it. Start at {@link io.escrowmq.samples.demo.Command}.
  */
 @NullMarked
 package io.escrowmq.samples.demo;

@@ -15,9 +15,7 @@ import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 
 /**
- * A meter reports what was used; the service that bills shuts its valve when the credit is used up.
- * The meter is switched off by then, and gets the command when it is back. Run it beside {@code
- * ./mq server}: {@code java PrepaidMeter [127.0.0.1:9876 127.0.0.1:1883]}.
+ * A meter reports its consumption, and the billing service shuts the meter's valve when the credit is used up. The meter is offline by then, and receives the command when it reconnects. Run it beside {@code ./mq server}: {@code java PrepaidMeter [127.0.0.1:9876 127.0.0.1:1883]}.
  */
 public final class PrepaidMeter {
 
@@ -25,7 +23,9 @@ public final class PrepaidMeter {
 
   private PrepaidMeter() {}
 
-  /** Prints what the meter is told. */
+  /**
+   * Prints the command that the meter receives.
+   */
   public static void main(String[] arguments) throws MqttException, InterruptedException {
     String servers = arguments.length > 0 ? arguments[0] : "127.0.0.1:9876";
     String mqtt = arguments.length > 1 ? arguments[1] : "127.0.0.1:1883";
@@ -55,7 +55,7 @@ public final class PrepaidMeter {
   }
 
   /**
-   * The path {@code readings/7} is the topic {@code readings} with the tag {@code 7}, and so back.
+   * The path {@code readings/7} maps to the topic {@code readings} with the tag {@code 7}, and vice versa.
    */
   private static void bill(String servers) throws InterruptedException {
     CountDownLatch shut = new CountDownLatch(1);

@@ -1,6 +1,5 @@
 /**
- * An application with the OpenMessaging API and nothing else: begin with {@link
- * io.escrowmq.samples.openmessaging.TwoSteps}.
+ * An application that uses only the OpenMessaging API. Start at {@link io.escrowmq.samples.openmessaging.TwoSteps}.
  */
 @NullMarked
 package io.escrowmq.samples.openmessaging;

@@ -11,7 +11,9 @@ public final class FirstMessage {
 
   private FirstMessage() {}
 
-  /** Sends a message, and prints it when it comes. */
+  /**
+   * Sends a message, and prints it when it is received.
+   */
   public static void main(String[] arguments) throws InterruptedException {
     String servers = arguments.length == 0 ? "127.0.0.1:9876" : arguments[0];
     System.out.println(sendAndReceive(servers));

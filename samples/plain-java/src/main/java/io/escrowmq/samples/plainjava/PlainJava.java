@@ -25,8 +25,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.h2.jdbcx.JdbcDataSource;
 
 /**
- * Places an order in a database, sends two messages with it, and receives them. Both are visible
- * exactly if the order is there, and the effects of each happen once.
+ * Stores an order in a database, sends two messages in the same transaction, and receives them. The messages become visible if and only if the order is stored, and the effects of each message happen once.
  */
 public final class PlainJava {
 
@@ -40,7 +39,9 @@ public final class PlainJava {
     this.database = database;
   }
 
-  /** Takes the address of a server; without one it is that of {@code ./mq server}. */
+  /**
+   * The optional argument is the server's address. The default is that of {@code ./mq server}.
+   */
   public static void main(String[] arguments) throws Exception {
     String server = arguments.length == 0 ? "127.0.0.1:9876" : arguments[0];
     JdbcDataSource database = new JdbcDataSource();
@@ -59,7 +60,9 @@ public final class PlainJava {
     }
   }
 
-  /** The order and its two messages: all of it, or nothing. */
+  /**
+   * Stores the order and sends its two messages atomically.
+   */
   void place(EscrowTransactions transactions, String order) throws SQLException, EscrowException {
     EscrowTransaction transaction = transactions.open(order);
     try (Connection connection = database.getConnection()) {
@@ -80,7 +83,9 @@ public final class PlainJava {
     transaction.commit();
   }
 
-  /** Whether the order was placed; answers the server for good. */
+  /**
+   * Answers a check-back: whether the order was placed. A commit or rollback answer is final.
+   */
   LocalOutcome outcome(String order) {
     try {
       return journal
@@ -92,7 +97,9 @@ public final class PlainJava {
     }
   }
 
-  /** Works on so many messages, then stops. */
+  /**
+   * Processes the given number of messages, then stops.
+   */
   void receive(String server, int messages) throws MQClientException, InterruptedException {
     CountDownLatch expected = new CountDownLatch(messages);
     DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(GROUP);
@@ -111,11 +118,13 @@ public final class PlainJava {
     boolean complete = expected.await(1, TimeUnit.MINUTES);
     consumer.shutdown();
     if (!complete) {
-      throw new IllegalStateException(expected.getCount() + " messages have not come");
+      throw new IllegalStateException(expected.getCount() + " messages did not arrive");
     }
   }
 
-  /** However often the message comes, its row is written once. If this throws, it comes again. */
+  /**
+   * Writes the message's row once, however often the message is delivered. If this method throws, the message is redelivered.
+   */
   private void workOn(MessageExt message) {
     String what = message.getTopic() + " " + new String(message.getBody(), UTF_8);
     try {

@@ -1,4 +1,6 @@
 package io.escrowmq.samples.rocketmqspringbank;
 
-/** Money on its way from a customer of one bank to a customer of the other one. */
+/**
+ * A transfer of money from a customer of one bank to a customer of the other.
+ */
 public record Transfer(String id, String from, String to, long cents) {}

@@ -1,7 +1,5 @@
 /**
- * The transfer of the sample {@code spring-bank}, written with rocketmq-spring as its users write
- * it, to be read side by side. It works with this server, and has the hole that {@code
- * docs/from-rocketmq-spring.md} is about.
+ * The transfer of the sample {@code spring-bank}, written in the usual way with rocketmq-spring, for comparison. It works with this server, and has the race condition that {@code docs/from-rocketmq-spring.md} describes.
  */
 @NullMarked
 package io.escrowmq.samples.rocketmqspringbank;

@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** A page on which alerts appear, for browsers of this machine. Thread-safe. */
+/**
+ * Serves a page that shows the alerts to browsers on this machine. Thread-safe.
+ */
 public final class AlertPage implements AutoCloseable {
   private static final int MOST_SHOWN = 12;
   private static final int MOST_IDS = 10_000;
@@ -38,10 +40,14 @@ public final class AlertPage implements AutoCloseable {
 
   record Note(Instant at, String text) {}
 
-  /** The newest come first. */
+  /**
+   * The data that the page shows, newest first.
+   */
   record View(long count, List<Alert> alerts, List<Note> notes, String trouble) {}
 
-  /** Opens it on a free port. */
+  /**
+   * Starts the page on a free port.
+   */
   public AlertPage(EscrowClient client) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     subscription = client.listen(Listening.to("alerts", "alert-page").byQueue(), this::show);
@@ -53,7 +59,9 @@ public final class AlertPage implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
   }
 
-  /** An alert is stored once, but a listener may get it twice, as any message. */
+  /**
+   * Filters duplicates: an alert is stored once, but like any message may be delivered twice.
+   */
   private synchronized void show(Received message) {
     if (ids.add(message.id())) {
       add(alerts, ALERTS.decode(message.body()));
@@ -64,7 +72,9 @@ public final class AlertPage implements AutoCloseable {
     }
   }
 
-  /** Shows something that has happened beside the alerts. */
+  /**
+   * Shows a note about an event beside the alerts.
+   */
   public synchronized void note(String text) {
     add(notes, new Note(Instant.now(), text));
   }
@@ -76,7 +86,9 @@ public final class AlertPage implements AutoCloseable {
     }
   }
 
-  /** How many alerts have appeared. */
+  /**
+   * Returns the number of alerts received.
+   */
   public synchronized long count() {
     return count;
   }
@@ -90,7 +102,7 @@ public final class AlertPage implements AutoCloseable {
     try (exchange) {
       String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
       String path = exchange.getRequestURI().getPath();
-      // A name that somebody else let point to this machine is not one of it.
+      // Rejects foreign names that resolve to this machine (DNS rebinding).
       if (!host.matches("(127\\.0\\.0\\.1|localhost):\\d+")) {
         reply(exchange, 403, "text/plain", ("open " + address()).getBytes(UTF_8));
       } else if (path.equals("/view")) {
@@ -119,7 +131,9 @@ public final class AlertPage implements AutoCloseable {
     subscription.close();
   }
 
-  /** Shows alerts until it is stopped; the argument names the servers. */
+  /**
+   * Shows alerts until the program is stopped. The optional argument is the servers' address.
+   */
   public static void main(String[] arguments) throws IOException {
     String servers = arguments.length > 0 ? arguments[0] : "127.0.0.1:9876";
     AlertPage page = new AlertPage(EscrowClient.at(servers).start());

@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** What each shop took in a day. Orders that come over two hours after its end go to a topic. */
+/**
+ * Sums each shop's revenue per day. Orders that arrive more than two hours after the end of their day go to a separate topic.
+ */
 final class DailyRevenue {
   private DailyRevenue() {}
 

@@ -22,9 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thousand customers with two cards each, who pay fifty times a second. Each payment is stored
- * once, and those of a card in the order of their times, however often the server is away. Not
- * thread-safe.
+ * Simulates a thousand customers with two cards each, making fifty payments per second in total. Each payment is stored once, and the payments of a card in time order, even across server outages. Not thread-safe.
  */
 public final class Shoppers {
   private static final Logger log = LoggerFactory.getLogger(Shoppers.class);
@@ -36,14 +34,18 @@ public final class Shoppers {
 
   private final EscrowClient client;
 
-  /** A minute ago, so that there are alerts from the start. */
+  /**
+   * Starts a minute in the past, so that alerts appear immediately.
+   */
   private Instant next = Instant.now().truncatedTo(ChronoUnit.MILLIS).minusSeconds(60);
 
   public Shoppers(EscrowClient client) {
     this.client = client;
   }
 
-  /** Sends the customers, and tells them by their names. */
+  /**
+   * Sends the customer records, and returns them keyed by name.
+   */
   public Map<String, Customer> register() throws InterruptedException {
     Map<String, Customer> customers =
         IntStream.range(0, CUSTOMERS)
@@ -61,12 +63,16 @@ public final class Shoppers {
     return "customer-" + customer;
   }
 
-  /** Numbers that are kept for fiction. */
+  /**
+   * Uses a range of phone numbers that is reserved for fiction.
+   */
   private static Customer customer(int number) {
     return new Customer(String.format(Locale.ROOT, "+44 7700 900%03d", number));
   }
 
-  /** Sends the payments of the next moment, and tells them when they are stored. */
+  /**
+   * Sends the payments that are due, and returns them once they are stored.
+   */
   public List<Payment> pay() throws InterruptedException {
     Thread.sleep(PAUSE_MS);
     List<Payment> payments = new ArrayList<>();
@@ -110,7 +116,9 @@ public final class Shoppers {
     return kind != ClientException.Kind.REFUSED && kind != ClientException.Kind.CONFLICT;
   }
 
-  /** Pays until it is stopped; the argument names the servers. */
+  /**
+   * Sends payments until the program is stopped. The optional argument is the servers' address.
+   */
   public static void main(String[] arguments) throws InterruptedException {
     String servers = arguments.length > 0 ? arguments[0] : "127.0.0.1:9876";
     try (EscrowClient client = EscrowClient.at(servers).start()) {

@@ -10,8 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Names the orders that have no payment within ten minutes. Events are sent with their order as the
- * ordering key, so a payment comes after its order.
+ * Emits the orders that are not paid within ten minutes. Events are sent with the order as their ordering key, so a payment arrives after its order.
  */
 final class UnpaidOrders {
   private UnpaidOrders() {}

@@ -1,6 +1,5 @@
 /**
- * Four topologies. Begin with {@link PageCounts}, a plain program; {@link FraudAlert} is a Spring
- * Boot application, to which {@link Shoppers} send and whose alerts {@link AlertPage} shows.
+ * Four topologies. Start at {@link PageCounts}, a plain program. {@link FraudAlert} is a Spring Boot application that processes the payments from {@link Shoppers}, and {@link AlertPage} shows its alerts.
  */
 @NullMarked
 package io.escrowmq.samples.streams;

@@ -1,4 +1,6 @@
 package io.escrowmq.samples.travel;
 
-/** The command of take-payment. */
+/**
+ * The command of the step take-payment.
+ */
 public record Payment(String card, long cents) {}

@@ -1,4 +1,6 @@
 package io.escrowmq.samples.travel;
 
-/** What airline and hotel answer. */
+/**
+ * The reply of the airline and of the hotel.
+ */
 public record Price(long cents) {}

@@ -1,4 +1,6 @@
 package io.escrowmq.samples.travel;
 
-/** The command of book-hotel. */
+/**
+ * The command of the step book-hotel.
+ */
 public record RoomOrder(String city) {}

@@ -1,4 +1,6 @@
 package io.escrowmq.samples.travel;
 
-/** The command of book-flight. */
+/**
+ * The command of the step book-flight.
+ */
 public record SeatOrder(String flight) {}

@@ -1,6 +1,5 @@
 /**
- * A saga over four applications. This package has the commands and answers that they share. Start
- * with {@link io.escrowmq.samples.travel.agency.Agency}.
+ * A saga across four applications. This package contains the commands and replies that they share. Start at {@link io.escrowmq.samples.travel.agency.Agency}.
  */
 @NullMarked
 package io.escrowmq.samples.travel;

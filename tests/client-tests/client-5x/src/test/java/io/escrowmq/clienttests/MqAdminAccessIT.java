@@ -114,7 +114,7 @@ final class MqAdminAccessIT {
     assertThat(admin.line("createAcl -b " + broker + " -s User:bob -r Shelf:x -a Pub -d Allow"))
         .contains("the resource is 'Shelf:x'");
     assertThat(admin.line("createAcl -b " + broker + " -s User:carol -r * -a Pub -d Allow"))
-        .contains("CODE: 3001", "there is no user carol");
+        .contains("CODE: 3001", "user carol does not exist");
   }
 
   @Test
@@ -126,7 +126,7 @@ final class MqAdminAccessIT {
 
   @Test
   void whoGuessesIsRefusedEverywhere() {
-    assertThat(stranger.run("clusterList")).contains("CODE: 16", "Check access key and secret key");
+    assertThat(stranger.run("clusterList")).contains("CODE: 16", "Check the client's access key and secret key");
     assertThat(stranger.run("listUser", "-b", broker)).contains("CODE: 16");
     assertThat(stranger.run("createUser", "-b", broker, "-u", "eve", "-p", "p", "-t", "Super"))
         .contains("CODE: 16");

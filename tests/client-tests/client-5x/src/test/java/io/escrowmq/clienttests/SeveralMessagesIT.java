@@ -180,7 +180,7 @@ final class SeveralMessagesIT {
           .isInstanceOfSatisfying(
               EscrowException.class,
               e -> assertThat(e.kind()).isEqualTo(EscrowException.Kind.CONFLICT))
-          .hasMessageContaining("committed before with the messages 0,1");
+          .hasMessageContaining("already committed with the messages 0,1");
       whole.commit();
       inbox.awaitExactly(List.of("first", "second"));
     }

@@ -160,7 +160,7 @@ final class MemberChangesIT {
       // Nobody keeps shards while nobody waits here, so it leads on.
       assertRefused(
           () -> members.remove(members.addresses().getFirst()),
-          "another change is under way: " + leader + " is being removed",
+          "another change is in progress: " + leader + " is being removed",
           "add it again");
       members.add(leader.toString());
       assertThat(members.addresses()).hasSize(3).endsWith(leader.toString());
@@ -181,9 +181,9 @@ final class MemberChangesIT {
       servers.write();
       StoreMembers members = members(servers);
       assertRefused(() -> members.remove(a.toString()), "is the only member", "Add another one");
-      assertRefused(() -> members.remove(b.toString()), "is no member", a.toString());
+      assertRefused(() -> members.remove(b.toString()), "is not a member", a.toString());
       assertRefused(() -> members.add(a.toString()), "is a member already", "cluster status");
-      assertRefused(() -> members.add("nowhere"), "is no address", "host:port");
+      assertRefused(() -> members.add("nowhere"), "is not a valid member address", "host:port");
       assertRefused(
           () -> members.add(b.toString()), "there is no new member at " + b, "Start its server");
       assertRefused(
@@ -276,7 +276,7 @@ final class MemberChangesIT {
       members.add(b.toString());
       assertThat(members.addresses()).containsExactly(a.toString(), b.toString());
       assertRefused(
-          () -> members.add(c.toString()), "another change is under way: " + b, "remove it first");
+          () -> members.add(c.toString()), "another change is in progress: " + b, "remove it first");
 
       // It has no vote, so that nobody needs it.
       servers.write();

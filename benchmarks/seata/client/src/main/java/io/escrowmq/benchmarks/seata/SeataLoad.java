@@ -30,9 +30,7 @@ import javax.sql.DataSource;
 import org.springframework.context.support.GenericApplicationContext;
 
 /**
- * Runs sagas of three steps with Seata's state machine. Arguments: the database, and the number of
- * accounts. For each line {@code THREADS MILLISECONDS} that it reads, it prints {@code result SAGAS
- * MEDIAN_NANOS}.
+ * Runs three-step sagas with Seata's state machine. The arguments are the JDBC URL and the number of accounts. For each input line {@code THREADS MILLISECONDS}, it prints {@code result SAGAS MEDIAN_NANOS}.
  */
 public final class SeataLoad {
   private static final int CONNECTIONS = 48;
@@ -40,7 +38,9 @@ public final class SeataLoad {
   private final ProcessCtrlStateMachineEngine engine = new ProcessCtrlStateMachineEngine();
   private final int accounts;
 
-  /** The steps, which Seata calls in this process. Nothing keeps one from running twice. */
+  /**
+   * The saga steps, which Seata calls in this process. They have no protection against duplicate execution.
+   */
   public static final class Accounts {
     private final DataSource database;
 
@@ -48,7 +48,9 @@ public final class SeataLoad {
       this.database = database;
     }
 
-    /** One local transaction. */
+    /**
+     * Updates the account in one local transaction.
+     */
     public boolean book(int account) throws SQLException {
       try (Connection connection = database.getConnection();
           PreparedStatement update =
@@ -80,7 +82,7 @@ public final class SeataLoad {
     engine.setStateMachineConfig(config);
   }
 
-  @SuppressWarnings("CatchAndPrintStackTrace") // The benchmark keeps what this prints.
+  @SuppressWarnings("CatchAndPrintStackTrace") // The benchmark redirects standard error to a log file.
   public static void main(String[] arguments) throws Exception {
     int status = 1;
     try (HikariDataSource database = new HikariDataSource()) {
@@ -94,14 +96,16 @@ public final class SeataLoad {
         System.out.println("result " + took.size() + " " + took.get(took.size() / 2));
       }
       status = 0;
-    } catch (Exception | Error e) { // the top of the program
+    } catch (Exception | Error e) { // top-level handler
       e.printStackTrace();
     } finally {
       Runtime.getRuntime().halt(status); // Seata's threads would keep the JVM alive
     }
   }
 
-  /** How long each saga took, sorted. */
+  /**
+   * Runs sagas and returns their durations in nanoseconds, sorted.
+   */
   private List<Long> run(int threads, long lengthMs) throws Exception {
     long endNanos = System.nanoTime() + lengthMs * 1_000_000;
     Callable<List<Long>> customer =

@@ -1,6 +1,5 @@
 /**
- * The peer of {@code ./mq bench saga}, in a process of its own: Seata needs older libraries than
- * ours.
+ * The Seata side of {@code ./mq bench saga}. It runs in its own process because Seata needs older libraries than EscrowMQ.
  */
 @NullMarked
 package io.escrowmq.benchmarks.seata;

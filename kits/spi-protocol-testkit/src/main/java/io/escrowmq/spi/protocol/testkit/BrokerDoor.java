@@ -25,8 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The broker's door without any wire: how a message looks that no protocol has touched. What a
- * protocol sends must arrive here as any other protocol would have sent it, and the reverse.
+ * Calls the broker's services directly, without a wire protocol, and serves as the reference for the content of a message. A message sent through any protocol must arrive here unchanged, and vice versa.
  */
 record BrokerDoor(BrokerServices broker) implements ProtocolUnderTest {
 
@@ -40,7 +39,7 @@ record BrokerDoor(BrokerServices broker) implements ProtocolUnderTest {
 
   @Override
   public Map<MessageKind, String> cannotSend() {
-    return Map.of(MessageKind.BATCHED, "a batch is a matter of frames");
+    return Map.of(MessageKind.BATCHED, "batching is a feature of wire protocols");
   }
 
   @Override
@@ -74,7 +73,7 @@ record BrokerDoor(BrokerServices broker) implements ProtocolUnderTest {
             .authority()
             .principal(login.user())
             .filter(known -> known.knows(login.secret()))
-            .orElseThrow(() -> new IllegalArgumentException("no login: " + login.user()));
+            .orElseThrow(() -> new IllegalArgumentException("unknown user or wrong secret: " + login.user()));
     return broker.as(Caller.of(user, HERE.getAddress(), _ -> {}));
   }
 
@@ -114,7 +113,7 @@ record BrokerDoor(BrokerServices broker) implements ProtocolUnderTest {
                   .transactions()
                   .end(new EndRequest(handle, GROUP, "", id, decision, false, true)));
       if (!(ended instanceof Ended.Decided)) {
-        throw new IllegalStateException("the answer is " + ended);
+        throw new IllegalStateException("unexpected result of ending the transaction: " + ended);
       }
     }
 
@@ -142,7 +141,9 @@ record BrokerDoor(BrokerServices broker) implements ProtocolUnderTest {
       message.ack().toCompletableFuture().join();
     }
 
-    /** On a thread of its own: the JVM prints why nothing more comes. */
+    /**
+     * Runs on a separate thread, so the JVM prints the reason why delivery has stopped.
+     */
     @Override
     public void failed(BrokerException reason) {
       throw reason;

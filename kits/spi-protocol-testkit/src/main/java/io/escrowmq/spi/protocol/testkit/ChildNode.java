@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A node in a JVM of its own that keeps messages on the disk, so that it can be killed. */
+/**
+ * A node that runs in a separate JVM and stores messages on disk, so that it can be killed.
+ */
 final class ChildNode implements Mortal {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -35,7 +37,7 @@ final class ChildNode implements Mortal {
   private Process launch() {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // Access flags that engines need, but no agents and no heap sizes.
+    // Passes on the access flags that engines need, without agents and heap sizes.
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> flag.startsWith("--"))
         .forEach(command::add);
@@ -70,7 +72,7 @@ final class ChildNode implements Mortal {
     try {
       if (!Files.exists(file)) {
         throw new AssertionError(
-            "the node ended at its start and printed:\n" + Files.readString(output()));
+            "the node exited during startup with this output:\n" + Files.readString(output()));
       }
       return ChildNodeMain.readEndpoints(file);
     } catch (IOException e) {
@@ -81,7 +83,7 @@ final class ChildNode implements Mortal {
   @Override
   public InetSocketAddress address(String role) {
     return Optional.ofNullable(endpoints.get(role))
-        .orElseThrow(() -> new AssertionError("no listener is called " + role + ": " + endpoints));
+        .orElseThrow(() -> new AssertionError("no listener has the role " + role + ": " + endpoints));
   }
 
   @Override
@@ -110,11 +112,11 @@ final class ChildNode implements Mortal {
   private void awaitEnd() {
     try {
       if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-        throw new AssertionError("the node did not end within " + PATIENCE);
+        throw new AssertionError("the node did not exit within " + PATIENCE);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted while the node ended", e);
+      throw new AssertionError("interrupted while waiting for the node to exit", e);
     }
   }
 

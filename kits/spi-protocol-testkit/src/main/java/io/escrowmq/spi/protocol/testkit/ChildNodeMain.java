@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * The JVM of a {@link ChildNode}. Arguments: a directory, then id, name and value of each option of
- * a protocol.
+ * The main class of a {@link ChildNode}. The arguments are a directory, followed by the protocol id, name and value of each protocol option.
  */
 final class ChildNodeMain {
 
@@ -38,7 +37,9 @@ final class ChildNodeMain {
     new CountDownLatch(1).await();
   }
 
-  /** Where a node says where it listens, once it does. */
+  /**
+   * Returns the file to which a node writes its endpoints once it is listening.
+   */
   static Path endpoints(Path directory) {
     return directory.resolve("endpoints.txt");
   }

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a receiver has got. Thread-safe. */
+/**
+ * Collects the messages that a receiver has received. Thread-safe.
+ */
 final class Inbox implements Consumer<PlainMessage> {
 
   private final String owner;
@@ -21,7 +23,9 @@ final class Inbox implements Consumer<PlainMessage> {
     this.owner = owner;
   }
 
-  /** A message and the time when it came, in milliseconds since the epoch. */
+  /**
+   * A message and its arrival time, in milliseconds since the epoch.
+   */
   record Arrival(PlainMessage message, long atMs) {}
 
   @Override
@@ -35,12 +39,16 @@ final class Inbox implements Consumer<PlainMessage> {
     return arrivals.stream().map(Arrival::message).toList();
   }
 
-  /** The first message with this body, if it has come. */
+  /**
+   * Returns the first message with the given body, if it has arrived.
+   */
   synchronized Optional<Arrival> find(ByteBuffer body) {
     return Optional.ofNullable(firstByBody.get(body));
   }
 
-  /** Waits for the message with this body. */
+  /**
+   * Waits for the message with the given body.
+   */
   Arrival next(ByteBuffer body) {
     return find(body)
         .or(() ->

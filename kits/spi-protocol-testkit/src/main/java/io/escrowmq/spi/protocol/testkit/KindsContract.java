@@ -15,8 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The matrix: every kind of message, from every protocol to every other one and to itself. What is
- * missing in it is said in the names of tests, and tried.
+ * Sends every kind of message from every protocol to every other protocol and to itself. Unsupported combinations appear in the test names, and the suite verifies that they are rejected.
  */
 public abstract class KindsContract extends ProtocolContract {
 
@@ -53,7 +52,9 @@ public abstract class KindsContract extends ProtocolContract {
     assertThat(arrival.atMs()).as("delivery time").isGreaterThanOrEqualTo(sent.deliverAtMs());
   }
 
-  /** One receiver of each protocol for all that is sent. */
+  /**
+   * Returns the single receiver of the protocol, which all tests of this suite share.
+   */
   private Inbox inbox(ProtocolUnderTest protocol) throws Exception {
     synchronized (inboxes) {
       Inbox known = inboxes.get(protocol.id());

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The shared server, and clients that end with it. Thread-safe. */
+/**
+ * Holds the shared server and the clients that are closed with it. Thread-safe.
+ */
 final class KitClients implements AutoCloseable {
 
   private final List<ProtocolUnderTest> protocols;
@@ -28,24 +30,32 @@ final class KitClients implements AutoCloseable {
     return server;
   }
 
-  /** Those under test, and the others that the server knows. */
+  /**
+   * Returns the protocols under test and the other protocols of the server.
+   */
   List<ProtocolUnderTest> everybody() {
     List<ProtocolUnderTest> everybody = new ArrayList<>(protocols);
     everybody.addAll(server.others());
     return everybody;
   }
 
-  /** A name that nothing else on this server has. */
+  /**
+   * Returns a name that is unique on this server.
+   */
   String name(String purpose) {
     return "kit-" + purpose + "-" + names.incrementAndGet();
   }
 
-  /** The client of the protocol that all tests share, as an administrator. */
+  /**
+   * Returns the protocol's sender that all tests share. It is logged in as the administrator.
+   */
   Sender sender(ProtocolUnderTest protocol) throws Exception {
     return sender(protocol, "everything");
   }
 
-  /** The one that all tests share which have this purpose. */
+  /**
+   * Returns the sender that all tests with the given purpose share.
+   */
   Sender sender(ProtocolUnderTest protocol, String purpose) throws Exception {
     synchronized (senders) {
       Sender known = senders.get(protocol.id() + " for " + purpose);
@@ -82,7 +92,9 @@ final class KitClients implements AutoCloseable {
     return client;
   }
 
-  /** Sends a message in the way that the protocol has. */
+  /**
+   * Sends a message, within a transaction if the protocol cannot send plain messages.
+   */
   static void deliver(ProtocolUnderTest protocol, Sender sender, PlainMessage message)
       throws Exception {
     if (protocol.cannotSend().containsKey(MessageKind.PLAIN)) {
@@ -92,7 +104,9 @@ final class KitClients implements AutoCloseable {
     }
   }
 
-  /** Ends the clients, then the server. */
+  /**
+   * Closes the clients, and then the server.
+   */
   @Override
   public void close() throws Exception {
     synchronized (clients) {

@@ -17,9 +17,7 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /**
- * Nodes with nothing but the protocols under test, whose providers are found by {@link
- * ServiceLoader} on the test's class path. The shared one runs in the test's own JVM, where a
- * debugger reaches it; one that is killed has a JVM of its own. Stateless.
+ * Starts nodes that run only the protocols under test, whose providers are found by {@link ServiceLoader} on the test class path. The shared node runs in the test's own JVM, so that it can be debugged. A node that is to be killed runs in a separate JVM. Stateless.
  */
 public final class KitNodes implements ServerUnderTest.Source {
 
@@ -62,7 +60,9 @@ public final class KitNodes implements ServerUnderTest.Source {
     return settings;
   }
 
-  /** A node that asks for users, and has no protocol that nobody named. */
+  /**
+   * Returns the settings of a node that requires authentication and has all protocols disabled.
+   */
   static NodeSettings settings(Path directory) {
     User administrator = user(ADMINISTRATOR, User.Type.SUPER);
     NodeSettings settings = NodeSettings.defaults(directory);

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * What the server acknowledged it has after its end, and clients hear of that end: all protocols at
- * once, on a server of their own.
+ * Verifies that acknowledged messages survive a kill or a shutdown of the server, and that clients notice it. All protocols run concurrently on a dedicated server.
  */
 @Execution(ExecutionMode.SAME_THREAD)
 public abstract class LifeContract extends ProtocolContract {
@@ -62,7 +61,7 @@ public abstract class LifeContract extends ProtocolContract {
     }
     end.run();
     for (Outflow outflow : outflows) {
-      Patience.await(outflow + " hears of the end").until(() -> outflow.failure() != null);
+      Patience.await(outflow + " notices that the server has stopped").until(() -> outflow.failure() != null);
     }
     mortal.restart();
     List<PlainMessage> acknowledged =
@@ -92,7 +91,9 @@ public abstract class LifeContract extends ProtocolContract {
     }
   }
 
-  /** A client that sends one message after the other until it fails. */
+  /**
+   * A client that sends messages one after another until a send fails.
+   */
   private static final class Outflow {
 
     private final ProtocolUnderTest protocol;

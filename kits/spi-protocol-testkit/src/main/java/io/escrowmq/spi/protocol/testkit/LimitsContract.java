@@ -7,16 +7,18 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is too large is refused soon, with the limit, and does nobody any harm. */
+/**
+ * Verifies that an oversized message is rejected promptly, with an error that states the limit, and without affecting other messages or clients.
+ */
 public abstract class LimitsContract extends ProtocolContract {
 
   @ParameterizedTest(name = "{0} has a limit for bodies")
   @MethodSource("each")
   void aBodyBeyondTheLimitIsRefused(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("large-bodies");
-    // Servers tolerate a little more, because compression can make a body longer.
+    // Servers tolerate slightly more than the limit, because compression can enlarge a body.
     byte[] body = new byte[protocol.mostBodyBytes() + protocol.mostBodyBytes() / 100];
-    // Nothing that a client could make small.
+    // Random bytes, so that a client cannot compress the body.
     new java.util.Random(1).nextBytes(body);
     refuses(protocol, PlainMessage.of(topic, body), protocol.mostBodyBytes());
   }
@@ -32,7 +34,9 @@ public abstract class LimitsContract extends ProtocolContract {
         protocol.mostPropertyBytes());
   }
 
-  /** The limit is one of bytes: these are fewer characters. */
+  /**
+   * The limit is in bytes, so this value exceeds it with fewer characters.
+   */
   @ParameterizedTest(name = "{0} has the same limit in every script")
   @MethodSource("each")
   void propertiesInAnyScriptHaveTheSameLimit(ProtocolUnderTest protocol) throws Exception {

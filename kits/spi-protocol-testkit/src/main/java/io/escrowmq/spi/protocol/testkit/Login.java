@@ -1,4 +1,6 @@
 package io.escrowmq.spi.protocol.testkit;
 
-/** A user and the secret that it logs in with. */
+/**
+ * A user name and the secret with which the user logs in.
+ */
 public record Login(String user, String secret) {}

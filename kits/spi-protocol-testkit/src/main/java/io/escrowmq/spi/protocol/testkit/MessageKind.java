@@ -1,19 +1,33 @@
 package io.escrowmq.spi.protocol.testkit;
 
-/** What the kit sends from each protocol to each other one. */
+/**
+ * The kinds of message that the kit sends between all protocols.
+ */
 public enum MessageKind {
-  /** A topic and a short body of any bytes. */
+  /**
+   * A message with a topic and a short body of arbitrary bytes.
+   */
   PLAIN,
-  /** A body that some clients compress. */
+  /**
+   * A message whose body is large enough for some clients to compress it.
+   */
   LONG,
-  /** With a tag, keys and properties, in several scripts. */
+  /**
+   * A message with a tag, keys and properties in several scripts.
+   */
   DESCRIBED,
-  /** With an ordering key. */
+  /**
+   * A message with an ordering key.
+   */
   ORDERED,
-  /** With a delivery time. */
+  /**
+   * A message with a delivery time.
+   */
   DELAYED,
   /** Several messages in one request. */
   BATCHED,
-  /** Held until its transaction commits, with a tag, keys and properties. */
+  /**
+   * A message with a tag, keys and properties that is held until its transaction commits.
+   */
   TRANSACTIONAL
 }

@@ -12,7 +12,9 @@ import java.net.SocketException;
 import java.util.List;
 import java.util.Random;
 
-/** What peers send that speak no protocol, or another one. */
+/**
+ * Input from peers that speak no protocol, or a different one.
+ */
 final class Nonsense {
 
   private static final int PATIENCE_MS = 30_000;
@@ -46,9 +48,8 @@ final class Nonsense {
   }
 
   /**
-   * Says it, hangs up, and returns when the server has hung up too.
-   *
-   * @throws java.net.SocketTimeoutException if it does not
+   * Sends the input, closes the output, and returns when the server has closed the connection too.
+   * @throws java.net.SocketTimeoutException if the server does not close the connection
    */
   void sayTo(InetSocketAddress address) throws IOException {
     try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
@@ -59,13 +60,15 @@ final class Nonsense {
         socket.shutdownOutput();
         socket.getInputStream().transferTo(OutputStream.nullOutputStream());
       } catch (SocketException e) {
-        // The server was the first to hang up, which is as good an end.
+        // The server closed the connection first, which is also acceptable.
         return;
       }
     }
   }
 
-  /** Sends as much of it as one datagram has. */
+  /**
+   * Sends as much of the input as fits into one datagram.
+   */
   void throwAt(InetSocketAddress address) throws IOException {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.send(new DatagramPacket(bytes, Math.min(bytes.length, DATAGRAM_BYTES), address));

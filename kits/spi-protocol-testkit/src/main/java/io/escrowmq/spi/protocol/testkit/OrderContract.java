@@ -9,7 +9,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Messages with one ordering key come in the order in which they were sent. */
+/**
+ * Verifies that messages with the same ordering key arrive in the order in which they were sent.
+ */
 public abstract class OrderContract extends ProtocolContract {
 
   private static final String TOPIC = "kit-order";

@@ -4,14 +4,18 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** How long the kit waits for what should happen at once, on a machine that does other things. */
+/**
+ * Waits for conditions that should hold almost immediately, with a timeout that allows for a busy machine.
+ */
 final class Patience {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private Patience() {}
 
-  /** Threads of clients may end as they like: they belong to other tests too. */
+  /**
+   * Ignores uncaught exceptions of client threads, because those threads may belong to other tests.
+   */
   static ConditionFactory await(String what) {
     return Awaitility.await(what)
         .atMost(LIMIT)

@@ -17,7 +17,9 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Peers that talk nonsense, or too slowly, are nobody else's problem. */
+/**
+ * Verifies that peers that send malformed input, or are too slow, do not affect other clients.
+ */
 public abstract class PeersContract extends ProtocolContract {
 
   private static final int SLOW_PEERS = 20;
@@ -107,7 +109,7 @@ public abstract class PeersContract extends ProtocolContract {
     try {
       end.await();
     } catch (InterruptedException e) {
-      // The client ends its threads.
+      // The client is stopping its threads.
       Thread.currentThread().interrupt();
     }
   }

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * What the suites of a {@link WholeContract} share: its protocols, and clients on a server that
- * outlives the suite. Tests may run side by side: each has topics and groups of its own.
+ * The base class for the suites of a {@link WholeContract}. It provides the protocols, and clients on a server that outlives the suite. Tests may run in parallel, because each has its own topics and groups.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.CONCURRENT)
@@ -21,22 +20,30 @@ public abstract class ProtocolContract {
   private @Nullable WholeContract whole;
   private @Nullable KitClients clients;
 
-  /** The protocols that must satisfy the contract, alone and with each other. */
+  /**
+   * Returns the protocols that must satisfy the contract, individually and in combination.
+   */
   final List<ProtocolUnderTest> protocols() {
     return begun(whole).protocols();
   }
 
-  /** Where their servers come from. */
+  /**
+   * Returns the source of the servers.
+   */
   final ServerUnderTest.Source servers() {
     return begun(whole).servers();
   }
 
-  /** Those under test, by name. */
+  /**
+   * Returns the protocols under test as named test arguments.
+   */
   final Stream<Named<ProtocolUnderTest>> each() {
     return protocols().stream().map(ProtocolContract::named);
   }
 
-  /** Those under test that can receive. */
+  /**
+   * Returns the protocols under test that can receive.
+   */
   final Stream<Named<ProtocolUnderTest>> receivers() {
     return protocols().stream()
         .filter(protocol -> protocol.cannotReceive().isEmpty())
@@ -48,9 +55,8 @@ public abstract class ProtocolContract {
   }
 
   /**
-   * Before the first test.
-   *
-   * @param all that the suite is a part of
+   * Initializes the suite before its first test.
+   * @param all the contract that the suite is part of
    */
   final void begin(WholeContract all, KitClients shared) {
     this.whole = all;
@@ -63,7 +69,7 @@ public abstract class ProtocolContract {
 
   private static <T> T begun(@Nullable T part) {
     if (part == null) {
-      throw new IllegalStateException("the suite has not begun");
+      throw new IllegalStateException("the suite has not been initialized");
     }
     return part;
   }

@@ -7,73 +7,83 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A protocol as its clients see it: all that the kit must know of it. Everything is asked for
- * unless the protocol says that it cannot, and why. Thread-safe; a record will do.
+ * Describes a protocol to the kit from the perspective of its clients. The kit tests every feature unless the protocol declares it as unsupported and gives a reason. Implementations must be thread-safe; a record is sufficient.
  */
 public interface ProtocolUnderTest {
 
-  /** Its name in reports, and on the kit's own nodes the id of its provider. */
+  /**
+   * Returns the name of the protocol in reports. On the kit's own nodes, this is also the id of its provider.
+   */
   String id();
 
-  /** The role of the listener that clients connect to, see {@link ServerUnderTest#address}. */
+  /**
+   * Returns the role of the listener that clients connect to; see {@link ServerUnderTest#address}.
+   */
   default String role() {
     return id();
   }
 
-  /** The provider's options on the kit's own nodes; any free port will do. */
+  /**
+   * Returns the provider's options on the kit's own nodes. Any free port can be used.
+   */
   default Map<String, String> options() {
     return Map.of("port", "0");
   }
 
-  /** What its clients cannot send, each with the reason; a try must be refused. */
+  /**
+   * Returns the kinds of message that clients cannot send, each with the reason. An attempt to send one must be rejected.
+   */
   default Map<MessageKind, String> cannotSend() {
     return Map.of();
   }
 
-  /** Longest body of a message; the server's default, unless the protocol has a lower limit. */
+  /**
+   * Returns the maximum size of a message body in bytes: the server's default, unless the protocol has a lower limit.
+   */
   default int mostBodyBytes() {
     return 4 * 1024 * 1024;
   }
 
-  /** Longest property, its name included. */
+  /**
+   * Returns the maximum size of a property in bytes, including its name.
+   */
   default int mostPropertyBytes() {
     return MessageFormat.MAX_PROPERTIES_BYTES;
   }
 
-  /** Whether its listener takes datagrams, and no connections. */
+  /**
+   * Whether the listener accepts datagrams instead of connections.
+   */
   default boolean overDatagrams() {
     return false;
   }
 
-  /** Why its clients cannot receive; empty if they can. */
+  /**
+   * Returns the reason why clients cannot receive, or empty if they can.
+   */
   default Optional<String> cannotReceive() {
     return Optional.empty();
   }
 
   /**
-   * A client that sends, on a connection of its own.
-   *
-   * @throws Exception if the server refuses it already now; the reason of the server is in its
-   *     messages
+   * Creates a sending client with its own connection.
+   * @throws Exception if the server already rejects the client at this point; the messages of the exception and its causes contain the server's reason
    */
   Sender sender(ServerUnderTest server, Login login) throws Exception;
 
   /**
-   * A client that receives, begins with the oldest message, and acknowledges each one after the
-   * inbox had it.
-   *
-   * @param inbox may be called by several threads at once
-   * @return ends the client
-   * @throws Exception as {@link #sender} does
+   * Creates a receiving client that starts at the oldest message and acknowledges each message after the callback has returned.
+   * @param inbox the callback for messages, which may be called by several threads concurrently
+   * @return a handle that closes the client
+   * @throws Exception in the same cases as {@link #sender}
    */
   AutoCloseable receiver(
       ServerUnderTest server, Login login, Wish wish, Consumer<PlainMessage> inbox)
       throws Exception;
 
   /**
-   * What a receiver wants.
-   *
-   * @param inOrder messages with one ordering key one after the other, as they were sent
+   * The subscription of a receiver.
+   * @param inOrder whether messages with the same ordering key are delivered one at a time, in the order in which they were sent
    */
   record Wish(String topic, String consumerGroup, boolean inOrder) {}
 }

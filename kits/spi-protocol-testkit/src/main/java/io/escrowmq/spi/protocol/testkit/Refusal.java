@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.regex.Pattern;
 
 /**
- * How a client heard no.
- *
+ * The error with which a client call was rejected.
  * @param reason the messages of the exception and its causes
  */
 record Refusal(String reason) {
@@ -15,7 +14,9 @@ record Refusal(String reason) {
   private static final Pattern TIMEOUT =
       Pattern.compile("Timeout\\w*Exception|DEADLINE_EXCEEDED|timed out");
 
-  /** What a client does. */
+  /**
+   * A client call.
+   */
   @FunctionalInterface
   interface Call {
     void make() throws Exception;
@@ -38,7 +39,7 @@ record Refusal(String reason) {
     } catch (Exception e) {
       return e;
     }
-    throw new AssertionError("not refused: " + what);
+    throw new AssertionError("expected a rejection of " + what);
   }
 
   private static String reason(Throwable failure) {

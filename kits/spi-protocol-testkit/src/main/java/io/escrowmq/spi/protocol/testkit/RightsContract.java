@@ -8,7 +8,9 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whoever lacks a right is refused, and nothing happens. */
+/**
+ * Verifies that a request without the required permission is rejected and has no effect.
+ */
 public abstract class RightsContract extends ProtocolContract {
 
   @ParameterizedTest(name = "{0} sends only where it may")
@@ -57,13 +59,13 @@ public abstract class RightsContract extends ProtocolContract {
     try {
       clients().receive(protocol, reader, wish, forbidden);
     } catch (Exception e) {
-      // Some clients are told here, others keep trying.
+      // Some clients fail here, and others keep retrying.
       said = e.toString();
     }
     Wish allowed = new Wish(open, clients().name("readers"), false);
     Inbox inbox = clients().inbox(protocol, reader, allowed);
     inbox.next(first(open).body());
-    assertThat(forbidden.messages()).as("got by a client that was told %s", said).isEmpty();
+    assertThat(forbidden.messages()).as("messages received by a client whose error was: %s", said).isEmpty();
   }
 
   private Login user(String purpose, Map<String, String> rights) {

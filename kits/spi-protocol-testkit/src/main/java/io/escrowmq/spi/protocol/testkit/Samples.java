@@ -10,14 +10,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Messages of each kind; the title, at the beginning of a body, is the caller's. */
+/**
+ * Creates messages of each kind. Each body starts with a title that the caller provides.
+ */
 final class Samples {
 
   private static final char TITLE_END = '\n';
   private static final Duration DELAY = Duration.ofMillis(1_500);
   private static final int LONG_BYTES = 20_000;
 
-  /** No UTF-8, and what protocols of lines or of C strings stumble over. */
+  /**
+   * Invalid UTF-8, and bytes that break line-based protocols or C strings.
+   */
   private static final byte[] RAW = {0, (byte) 0xFF, (byte) 0xC0, '\r', '\n', 0x1A, '"', '%', 0};
 
   private Samples() {}
@@ -26,7 +30,9 @@ final class Samples {
     return PlainMessage.of(topic, (title + TITLE_END).getBytes(UTF_8));
   }
 
-  /** The message as it has to arrive. */
+  /**
+   * Returns a message of the given kind, exactly as it must arrive.
+   */
   static PlainMessage of(MessageKind kind, String topic, String title) {
     return switch (kind) {
       case PLAIN -> PlainMessage.of(topic, raw(title));

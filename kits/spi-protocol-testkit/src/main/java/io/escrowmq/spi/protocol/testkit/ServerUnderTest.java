@@ -5,59 +5,81 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A running server that asks its clients who they are, has the default limits, and creates topics
- * and groups when they are first used. Thread-safe.
+ * A running server that requires authentication, has the default limits, and creates topics and groups on first use. Thread-safe.
  */
 public interface ServerUnderTest extends AutoCloseable {
 
-  /** Where the listener of this role is, see {@code ProtocolServer.endpoints}. */
+  /**
+   * Returns the address of the listener with the given role; see {@code ProtocolServer.endpoints}.
+   */
   InetSocketAddress address(String role);
 
-  /** Somebody who may do everything. */
+  /**
+   * Returns the login of a user with all permissions.
+   */
   Login administrator();
 
   @Override
   void close();
 
-  /** One that all suites share. */
+  /**
+   * A server that all suites share.
+   */
   interface Shared extends ServerUnderTest {
 
     /**
      * Adds a user.
-     *
-     * @param rights what it may do, as operators write it: {@code Topic:orders} to {@code Pub}
+     * @param rights the user's permissions, as a map from resource to action in the notation that operators use, for example {@code Topic:orders} to {@code Pub}
      */
     void addUser(Login login, Map<String, String> rights);
 
-    /** How many messages consumers of the topic can see; 0 if there is no such topic. */
+    /**
+     * Returns the number of messages that are visible to consumers of the topic, or 0 if the topic does not exist.
+     */
     long messages(String topic);
 
-    /** Who else sends and receives here, besides the protocols under test. */
+    /**
+     * Returns the protocols that send and receive on this server in addition to those under test.
+     */
     default List<ProtocolUnderTest> others() {
       return List.of();
     }
   }
 
-  /** One that may be killed. What it acknowledged it has again after a restart. */
+  /**
+   * A server that may be killed. Acknowledged messages are still present after a restart.
+   */
   interface Mortal extends ServerUnderTest {
 
-    /** Ends it at once, as a crash does. Returns when it is gone. */
+    /**
+     * Kills the server immediately, as in a crash, and waits until it has exited.
+     */
     void kill();
 
-    /** Tells it to finish what it accepted and to end. Returns when it is gone. */
+    /**
+     * Shuts the server down gracefully, so that it completes accepted requests, and waits until it has exited.
+     */
     void stop();
 
-    /** Starts it again on the same data. */
+    /**
+     * Restarts the server on the same data.
+     */
     void restart();
   }
 
-  /** Where servers come from. */
+  /**
+   * A factory for servers.
+   */
   interface Source {
 
-    /** Starts one for all suites. */
+    /**
+     * Starts a server that all suites share.
+     */
     Shared shared(List<ProtocolUnderTest> protocols);
 
-    /** Starts one to be killed. */
+    /**
+     * Starts a server that may be killed.
+     */
     Mortal mortal(List<ProtocolUnderTest> protocols);
   }
 }

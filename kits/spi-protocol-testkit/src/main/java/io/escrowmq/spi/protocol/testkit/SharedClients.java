@@ -3,7 +3,9 @@ package io.escrowmq.spi.protocol.testkit;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Gives all suites of a test class one server, which ends with the test run. */
+/**
+ * Provides all suites of a test class with one server, which is closed at the end of the test run.
+ */
 final class SharedClients implements BeforeAllCallback {
 
   @Override

@@ -33,7 +33,7 @@ final class SharedNode implements ServerUnderTest.Shared {
   public InetSocketAddress address(String role) {
     return Optional.ofNullable(node.endpoints().get(role))
         .orElseThrow(
-            () -> new AssertionError("no listener is called " + role + ": " + node.endpoints()));
+            () -> new AssertionError("no listener has the role " + role + ": " + node.endpoints()));
   }
 
   @Override

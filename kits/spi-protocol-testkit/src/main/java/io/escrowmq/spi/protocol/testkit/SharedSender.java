@@ -4,7 +4,9 @@ import io.escrowmq.spi.protocol.messages.PlainMessage;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** One client for several threads, which take turns. */
+/**
+ * Shares one client among several threads by serializing their calls.
+ */
 final class SharedSender implements Sender {
 
   private final Sender client;

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A held message is visible if and only if its transaction was committed. */
+/**
+ * Verifies that a held message is visible if and only if its transaction was committed.
+ */
 public abstract class TransactionsContract extends ProtocolContract {
 
   private Stream<Named<ProtocolUnderTest>> transactional() {
@@ -26,7 +28,7 @@ public abstract class TransactionsContract extends ProtocolContract {
     KitClients.deliver(protocol, sender, Samples.plain(topic, "after it"));
     assertThat(clients().server().messages(topic)).isEqualTo(1);
     held.commit();
-    // The first word of some clients is not answered.
+    // Some clients send their first decision without getting a response.
     Patience.await("the message is visible").until(() -> clients().server().messages(topic) == 2);
 
     held.commit();

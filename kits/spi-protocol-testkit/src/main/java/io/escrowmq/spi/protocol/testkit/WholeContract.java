@@ -4,15 +4,18 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 
 /**
- * Every suite of the kit: extend it, and name the protocols. A suite that is added here is at once
- * a duty of all protocols.
+ * Runs every suite of the kit. Extend this class and specify the protocols. A suite that is added here immediately applies to all protocols.
  */
 public abstract class WholeContract {
 
-  /** The protocols that have to pass, alone and with each other; equal ones whenever asked. */
+  /**
+   * Returns the protocols that must pass, individually and in combination. Must return equal protocols on every call.
+   */
   protected abstract List<ProtocolUnderTest> protocols();
 
-  /** Where their servers come from. */
+  /**
+   * Returns the source of the servers.
+   */
   protected ServerUnderTest.Source servers() {
     return new KitNodes();
   }

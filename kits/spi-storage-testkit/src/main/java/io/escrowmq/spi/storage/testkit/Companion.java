@@ -5,12 +5,13 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * What an engine needs beside its own process, on the same disk: the database that it writes to. It
- * loses its power together with the disk.
+ * An external process that an engine needs on the same disk, typically the database that the engine writes to. A simulated power loss of the disk also stops this process.
  */
 public interface Companion {
 
-  /** For engines that need nobody. */
+  /**
+   * For engines that need no external process.
+   */
   Companion NONE =
       new Companion() {
         @Override
@@ -20,19 +21,20 @@ public interface Companion {
 
         @Override
         public void kill() {
-          // There is nobody.
+          // There is no process to kill.
         }
       };
 
   /**
-   * Starts it on the data in the directory, which it creates if it is missing.
-   *
-   * @param environment for its processes, for example {@code LD_PRELOAD}
-   * @return options of the engine that lead to it
-   * @throws IOException if it does not start, for example because its data is damaged
+   * Starts the process on the data in the given directory. Creates the directory if it is missing.
+   * @param environment environment variables for its processes, for example {@code LD_PRELOAD}
+   * @return the engine options that connect the engine to the process
+   * @throws IOException if the process does not start, for example because its data is corrupt
    */
   Map<String, String> start(Path directory, Map<String, String> environment) throws IOException;
 
-  /** Kills all its processes and waits until they are gone. Nothing happens if there are none. */
+  /**
+   * Kills all processes and waits until they have exited. Does nothing if none is running.
+   */
   void kill();
 }

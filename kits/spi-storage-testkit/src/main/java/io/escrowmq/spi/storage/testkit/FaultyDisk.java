@@ -12,11 +12,7 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A disk that fails on request, over real files, so that an engine may also map what it wrote. It
- * can lose power ({@link #cutPower()}): whatever was not forced survives or not, sector by sector;
- * names whose directory was not forced may vanish. It can fail the n-th write, read or force, run
- * full, and read short. After a failed force the sectors it covered are never made durable by a
- * later force that succeeds, as Linux does it. Everything random comes from the seed. Thread-safe.
+ * A disk with fault injection. It uses real files, so that an engine can also memory-map the data that it wrote. It can simulate a power loss ({@link #cutPower()}): each sector that was not forced either survives or is lost, and files whose directory was not forced may disappear. It can also fail the n-th write, read or force, run out of space, and return short reads. As on Linux, the sectors covered by a failed force are never made durable by a later successful force. All random choices derive from the seed. Thread-safe.
  */
 public final class FaultyDisk implements Disk {
 
@@ -44,48 +40,61 @@ public final class FaultyDisk implements Disk {
   private boolean powered = true;
   private int generation;
 
-  /** A healthy disk. The seed also chooses whether writes tear at 512 bytes or at 4 KiB. */
+  /**
+   * Creates a disk without faults. The seed also determines whether writes tear at 512 bytes or at 4 KiB.
+   */
   public FaultyDisk(long seed) {
     this.random = new Random(seed);
     this.sectorBytes = random.nextBoolean() ? 512 : 4096;
   }
 
-  /** Makes the n-th call from now on fail (1 is the next one), and those after it if asked to. */
+  /**
+   * Makes the n-th call from this point fail (1 is the next call) and, with {@link Repeat#FOREVER}, all later calls too.
+   */
   public synchronized void fail(Call call, int nth, Repeat repeat) {
     faults.put(call, new Fault(calls(call) + nth, repeat));
   }
 
-  /** Ends every failure, gives the space back, and reads in full again. */
+  /**
+   * Removes all injected faults, the space limit and short reads.
+   */
   public synchronized void heal() {
     faults.clear();
     shortReads = false;
     space = new Space();
   }
 
-  /** Lets reads return less than was asked for, but at least one byte. */
+  /**
+   * Sets whether reads may return fewer bytes than requested. A short read returns at least one byte.
+   */
   public synchronized void shortReads(boolean on) {
     shortReads = on;
   }
 
-  /** Refuses writes that extend files once this many more bytes were added. */
+  /**
+   * Rejects writes that extend files once the given number of additional bytes has been used.
+   */
   public synchronized void fullAfter(long bytes) {
     space.left = bytes;
   }
 
-  /** What {@link #usableBytes(Path)} and {@link #totalBytes(Path)} tell. */
+  /**
+   * Sets the values that {@link #usableBytes(Path)} and {@link #totalBytes(Path)} return.
+   */
   public synchronized void report(long usableBytes, long totalBytes) {
     space.reportedUsable = usableBytes;
     space.reportedTotal = totalBytes;
   }
 
-  /** Number of calls so far. */
+  /**
+   * Returns the number of calls of the given kind so far.
+   */
   public synchronized long calls(Call call) {
     return calls.getOrDefault(call, 0L);
   }
 
   /**
-   * Cuts the power: every call fails until {@link #restorePower()}. In between the engine can be
-   * closed, so that it no longer maps files that are about to shrink.
+   * Simulates a power loss: every call fails until {@link #restorePower()}. The engine can be closed in between, so that it no longer maps files that are about to be truncated.
    */
   public synchronized void cutPower() {
     generation++;
@@ -93,8 +102,7 @@ public final class FaultyDisk implements Disk {
   }
 
   /**
-   * Each unforced sector keeps its new content or goes back to what was last forced, and each name
-   * in an unforced directory stays or goes. Files opened before stay dead; new ones can be opened.
+   * Ends the power loss. Each unforced sector either keeps its new content or reverts to the last forced content, and each new file in an unforced directory either stays or is deleted. Files that were opened earlier remain unusable; files can be opened again.
    */
   public synchronized void restorePower() throws IOException {
     double survival = random.nextInt(5) / 4.0;
@@ -113,7 +121,9 @@ public final class FaultyDisk implements Disk {
     powered = true;
   }
 
-  /** A power cut as one step, for callers that map nothing. */
+  /**
+   * Cuts and restores the power in one step, for callers that do not memory-map files.
+   */
   public void crash() throws IOException {
     cutPower();
     restorePower();
@@ -152,7 +162,9 @@ public final class FaultyDisk implements Disk {
     return space.total(Disk.real().totalBytes(directory));
   }
 
-  /** Counts a call of an open file, and fails it if it is its turn. */
+  /**
+   * Counts a call on an open file, and fails the call if a fault is due.
+   */
   void count(Call call, int fileGeneration) throws IOException {
     requirePower();
     if (fileGeneration != generation) {
@@ -162,17 +174,19 @@ public final class FaultyDisk implements Disk {
     calls.put(call, number);
     Fault fault = faults.get(call);
     if (fault != null && fault.hits(number)) {
-      throw new IOException("Input/output error (" + call + " " + number + " made to fail)");
+      throw new IOException("Input/output error (" + call + " " + number + " failed by fault injection)");
     }
   }
 
-  /** Takes room for a file that grows. */
+  /**
+   * Reserves space for a growing file.
+   */
   void takeSpace(long bytes) throws IOException {
     space.take(bytes);
   }
 
   /**
-   * How much of a request is done: all of a healthy read, some of a short one or of a failed write.
+   * Returns a random length of at most the requested one, for a short read or a failed write.
    */
   int part(int requested) {
     return requested <= 1 ? requested : 1 + random.nextInt(requested);
@@ -194,7 +208,9 @@ public final class FaultyDisk implements Disk {
     }
   }
 
-  /** How much room there is, and how much is said to be. */
+  /**
+   * The remaining space, and the values that are reported for it.
+   */
   private static final class Space {
     private static final long UNLIMITED = Long.MAX_VALUE;
 

@@ -23,7 +23,9 @@ record FaultyFile(FaultyDisk disk, DiskFile real, UnsyncedSectors unsynced, int 
     }
   }
 
-  /** A failed write may have written any part: here a random beginning. */
+  /**
+   * Writes a random prefix, because a failed write may have written any part of its data.
+   */
   private void writeSome(ByteBuffer source, long position) throws IOException {
     long inside = real.size() - position;
     int most = (int) Math.min(source.remaining(), Math.max(0, inside));

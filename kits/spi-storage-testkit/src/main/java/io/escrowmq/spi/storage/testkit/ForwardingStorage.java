@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Passes everything on to another store, so that a test changes only what it is about. */
+/**
+ * Delegates all calls to another store, so that a test overrides only the methods that it needs.
+ */
 public class ForwardingStorage implements Storage {
 
   private final Storage storage;

@@ -11,15 +11,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Lets the next files of a RocksDB directory run out of room, without privileges: their names lead
- * to Linux' {@code /dev/full} until the library has tried them.
+ * Makes the next files of a RocksDB directory run out of space, without special privileges. Their names are symbolic links to {@code /dev/full} (Linux only) until the library has tried to write them.
  */
 public record FullFiles(Path database) {
 
   private static final Path FULL = Path.of("/dev/full");
   private static final Pattern NUMBER = Pattern.compile("(?:MANIFEST-|OPTIONS-)?(\\d+)(?:\\..*)?");
 
-  /** The next so many data files find no room; those after them do. */
+  /**
+   * Makes writes to the given number of upcoming data files fail for lack of space. Later files are not affected.
+   */
   public void fill(int files) throws IOException {
     long next = lastNumber() + 1;
     for (long number = next; number < next + files; number++) {
@@ -27,12 +28,15 @@ public record FullFiles(Path database) {
       try {
         Files.createSymbolicLink(name, FULL);
       } catch (FileAlreadyExistsException taken) {
-        // It leads there already, or the store made it just now and the next one finds no room.
+        // The link already exists, or the store has just created the file and the next one will
+        // fail.
       }
     }
   }
 
-  /** Gives the room back. */
+  /**
+   * Removes the links, so that writes succeed again.
+   */
   public void free() throws IOException {
     for (Path file : files()) {
       if (Files.isSymbolicLink(file)) {

@@ -19,10 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * The reference engine: the shortest code that satisfies the storage SPI, meant to be read as its
- * specification. One lock around plain collections ({@code MemoryContents}); {@code MemoryWriter}
- * is the meaning of each mutation. Thread-safe. Nothing survives the process, but {@link #reopen}
- * gives tests a restart.
+ * The reference engine: the shortest implementation of the storage SPI, intended to be read as its specification. A single lock guards plain collections ({@code MemoryContents}), and {@code MemoryWriter} defines the semantics of each mutation. Thread-safe. No data survives the process, but tests can simulate a restart with {@link #reopen}.
  */
 public final class InMemoryStorage extends AssembledStorage {
 
@@ -30,7 +27,9 @@ public final class InMemoryStorage extends AssembledStorage {
   private final Executor completions;
   private final Runnable stopCompletions;
 
-  /** What its parts share. */
+  /**
+   * The state that the components of the store share.
+   */
   private record Inside(
       MemoryGate gate, MemoryContents contents, MemoryWriter writer, MemoryLog log) {
 
@@ -64,21 +63,24 @@ public final class InMemoryStorage extends AssembledStorage {
     this.stopCompletions = stopCompletions;
   }
 
-  /** An empty store. Receipts and notifications come from a thread of its own, in write order. */
+  /**
+   * Opens an empty store. A dedicated thread delivers receipts and notifications in write order.
+   */
   public static InMemoryStorage open(StorageSettings settings, StorageContext context) {
     return threaded(settings, context, new MemoryContents());
   }
 
   /**
-   * An empty store that gives receipts and notifications inside {@link #write}, on the caller's
-   * thread: for deterministic tests.
+   * Opens an empty store that delivers receipts and notifications within {@link #write}, on the caller's thread. For deterministic tests.
    */
   public static InMemoryStorage openInline(StorageSettings settings, StorageContext context) {
     Inside inside = Inside.of(new MemoryContents(), settings, context.time());
     return new InMemoryStorage(inside, settings, context, Runnable::run, () -> {});
   }
 
-  /** Closes this store and opens another one with the same contents: a restart for tests. */
+  /**
+   * Closes this store and opens another one with the same contents, to simulate a restart.
+   */
   public InMemoryStorage reopen(StorageSettings settings, StorageContext context) {
     close();
     return threaded(settings, context, inside.contents());
@@ -107,7 +109,9 @@ public final class InMemoryStorage extends AssembledStorage {
     }
   }
 
-  /** Inside the gate, so that receipts leave in the order in which the batches took effect. */
+  /**
+   * Called under the store's lock, so that receipts are delivered in the order in which the batches were applied.
+   */
   private CompletionStage<WriteReceipt> enqueue(
       WriteReceipt done, CompletableFuture<WriteReceipt> receipt) {
     Map<QueueId, Long> grown = inside.contents().takeGrown();

@@ -5,7 +5,9 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 
-/** The reference engine under the id {@code memory}: for tests; nothing survives the process. */
+/**
+ * Provides the reference engine under the id {@code memory}. For tests only: no data survives the process.
+ */
 public final class InMemoryStorageProvider implements StorageProvider {
 
   public static final String ID = "memory";

@@ -16,16 +16,22 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** All that a store knows, as plain collections. Guarded by the {@link MemoryGate} of its store. */
+/**
+ * The entire state of a store, in plain collections. Guarded by the store's {@link MemoryGate}.
+ */
 final class MemoryContents {
 
-  /** Queues that ever had a message. */
+  /**
+   * Queues that have had at least one message.
+   */
   final Map<QueueId, Queue> queues = new HashMap<>();
 
   /** Visible messages by position. */
   final NavigableMap<Long, Message> visible = new TreeMap<>();
 
-  /** Positions by what a message is looked up by. */
+  /**
+   * Message positions by index key.
+   */
   final Map<IndexKey, NavigableSet<Long>> index = new HashMap<>();
 
   final NavigableMap<HoldId, HeldMessage> held = new TreeMap<>();
@@ -36,7 +42,9 @@ final class MemoryContents {
   /** Rows by table and key. */
   final Map<String, NavigableMap<Bytes, TableRow>> tables = new HashMap<>();
 
-  /** Queues that got messages since their listeners were told. */
+  /**
+   * Queues that have received messages since the listeners were last notified.
+   */
   private final Map<QueueId, Long> grown = new HashMap<>();
 
   long lastPosition;
@@ -44,7 +52,9 @@ final class MemoryContents {
   long lastStoreTimeMs;
   long visibleBytes;
 
-  /** What a message is found by. */
+  /**
+   * The key by which a message is looked up.
+   */
   record IndexKey(String topic, Field field, String value) {}
 
   /** A queue: its readable messages by offset, and its bounds. */
@@ -58,7 +68,9 @@ final class MemoryContents {
     }
   }
 
-  /** Everything that can be read, without the index. Messages never change. */
+  /**
+   * Returns a copy of all readable state except the index. Messages are immutable and are shared.
+   */
   MemoryContents copy() {
     MemoryContents copy = new MemoryContents();
     queues.forEach((id, queue) -> {
@@ -89,7 +101,9 @@ final class MemoryContents {
     return stamped;
   }
 
-  /** Lets a queue that never had a message begin at the offset; false if it had one. */
+  /**
+   * Sets the first offset of a queue that has never had a message. Returns false if the queue has had one.
+   */
   boolean begin(QueueId id, long firstOffset) {
     Queue queue = queues.computeIfAbsent(id, ignored -> new Queue());
     if (queue.max > 0) {
@@ -115,7 +129,9 @@ final class MemoryContents {
     gone.clear();
   }
 
-  /** The queues that grew, with their new max, once. */
+  /**
+   * Returns the queues that have grown since the last call, with their new max offsets.
+   */
   Map<QueueId, Long> takeGrown() {
     Map<QueueId, Long> taken = Map.copyOf(grown);
     grown.clear();

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads of held messages. */
+/**
+ * Reads held messages.
+ */
 record MemoryEscrow(MemoryGate gate, MemoryContents contents, MemoryWriter writer)
     implements Escrow {
 

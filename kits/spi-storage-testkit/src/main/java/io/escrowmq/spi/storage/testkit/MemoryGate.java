@@ -3,12 +3,16 @@ package io.escrowmq.spi.storage.testkit;
 import io.escrowmq.spi.storage.StorageException;
 import java.util.function.Supplier;
 
-/** The one lock of an in-memory store, which no longer opens once the store is closed. */
+/**
+ * The single lock of an in-memory store. It rejects all access once the store is closed.
+ */
 final class MemoryGate {
 
   private boolean closed;
 
-  /** Runs the action alone, unless the store is closed. */
+  /**
+   * Runs the action under the lock. Throws if the store is closed.
+   */
   synchronized <T> T enter(Supplier<T> action) {
     if (closed) {
       throw new StorageException.Closed();
@@ -16,7 +20,9 @@ final class MemoryGate {
     return action.get();
   }
 
-  /** True for the first caller only. */
+  /**
+   * Marks the store as closed. Returns true for the first call only.
+   */
   synchronized boolean close() {
     boolean first = !closed;
     closed = true;

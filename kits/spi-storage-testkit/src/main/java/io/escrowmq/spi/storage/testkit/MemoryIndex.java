@@ -9,7 +9,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Look-ups. Positions rise with store time, so newest first is descending position. */
+/**
+ * Looks up messages. Positions increase with the store time, so descending positions yield the newest message first.
+ */
 record MemoryIndex(MemoryGate gate, MemoryContents contents) implements MessageIndex {
   @Override
   public Answer find(Query query) {
@@ -23,7 +25,9 @@ record MemoryIndex(MemoryGate gate, MemoryContents contents) implements MessageI
     });
   }
 
-  /** One more than wanted, to know whether the answer is complete. */
+  /**
+   * Returns up to one match more than the limit, to detect whether the result is complete.
+   */
   private List<Message> matches(Query query) {
     long below = query.continuation().map(Bytes::asUtf8).map(Long::valueOf).orElse(Long.MAX_VALUE);
     NavigableSet<Long> positions =

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads of visible messages. */
+/**
+ * Reads visible messages.
+ */
 final class MemoryLog implements MessageLog {
 
   private final MemoryGate gate;
@@ -68,7 +70,9 @@ final class MemoryLog implements MessageLog {
     return listeners.add(listener);
   }
 
-  /** Tells every listener. Called outside the gate's critical changes, after they are readable. */
+  /**
+   * Notifies all listeners. Called after the appended messages have become readable.
+   */
   void announce(QueueId id, long maxOffset) {
     listeners.announce(Map.of(id, maxOffset));
   }

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Retention and figures. Memory has no checksums to verify and nothing to checkpoint. */
+/**
+ * Applies retention and reports statistics. An in-memory store has no checksums to verify and nothing to checkpoint.
+ */
 final class MemoryMaintenance implements Maintenance {
 
   private final MemoryGate gate;

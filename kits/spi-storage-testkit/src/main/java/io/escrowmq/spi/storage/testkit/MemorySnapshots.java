@@ -9,7 +9,9 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** Snapshots are copies of the collections. */
+/**
+ * Takes snapshots by copying the collections.
+ */
 record MemorySnapshots(
     MemoryGate gate, MemoryContents contents, TimeSource time, Duration decisionRetention)
     implements Snapshots.OfReads {

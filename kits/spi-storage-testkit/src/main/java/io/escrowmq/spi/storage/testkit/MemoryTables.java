@@ -9,7 +9,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Reads of table rows. */
+/**
+ * Reads table rows.
+ */
 record MemoryTables(MemoryGate gate, MemoryContents contents) implements Tables {
   @Override
   public Optional<TableRow> get(String table, Bytes key) {

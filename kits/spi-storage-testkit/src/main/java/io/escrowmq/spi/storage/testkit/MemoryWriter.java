@@ -21,10 +21,14 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** How a batch changes the contents. Called inside the {@link MemoryGate} only. */
+/**
+ * Applies batches to the contents. Called only while the {@link MemoryGate} is held.
+ */
 record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionRetention)
     implements Preconditions.Known {
-  /** Preconditions first, all against the store as it was; then the changes, in order. */
+  /**
+   * Evaluates all preconditions against the state before the batch, and then applies the changes in order.
+   */
   WriteReceipt apply(WriteBatch batch) {
     long _ = BatchLimits.check(batch);
     Optional<List<Outcome>> rejected = Preconditions.judge(batch.mutations(), this);
@@ -36,7 +40,9 @@ record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionR
     return new WriteReceipt(true, nowMs(), outcomes);
   }
 
-  /** The store's time: the clock, except that it never goes back. */
+  /**
+   * Returns the store time, which follows the clock but never moves backwards.
+   */
   long nowMs() {
     return Math.max(contents.lastStoreTimeMs, time.nowMs());
   }
@@ -50,7 +56,9 @@ record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionR
     return isForgotten(decision) ? HoldStatus.UNKNOWN : decision;
   }
 
-  /** True if the decision is older than the decision retention. */
+  /**
+   * Whether the decision is older than the decision retention period.
+   */
   boolean isForgotten(HoldStatus decision) {
     return nowMs() - decision.decidedAtMs() > decisionRetention.toMillis();
   }

@@ -8,10 +8,14 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Consumers who have read all there is: a full disk may take any message early. */
+/**
+ * Simulates consumers without lag, so that any message may be deleted early when the disk is full.
+ */
 public final class ReadersThatKeepUp implements QueueReaders {
 
-  /** Of every queue. */
+  /**
+   * Creates readers that have consumed every queue to its end.
+   */
   public ReadersThatKeepUp() {}
 
   @Override

@@ -21,12 +21,16 @@ public final class SampleMessages {
 
   private SampleMessages() {}
 
-  /** A message with this text as its body. */
+  /**
+   * Returns a message with the given text as its body.
+   */
   public static Message message(QueueId queue, String text) {
     return builder(queue, text).build();
   }
 
-  /** A message that is found by keys and a unique id; an empty text leaves the property out. */
+  /**
+   * Returns a message with keys and a unique id. An empty string omits the respective property.
+   */
   public static Message indexed(QueueId queue, String text, String keys, String uniqueId) {
     Map<String, String> properties = new LinkedHashMap<>();
     if (!keys.isEmpty()) {
@@ -38,7 +42,9 @@ public final class SampleMessages {
     return builder(queue, text).propertiesText(MessageProperties.format(properties)).build();
   }
 
-  /** A message with a body of this many bytes, whose content depends on the size only. */
+  /**
+   * Returns a message with a body of the given size. The content depends only on the size.
+   */
   public static Message sized(QueueId queue, int bodyBytes) {
     byte[] body = new byte[bodyBytes];
     for (int i = 0; i < bodyBytes; i++) {
@@ -47,7 +53,9 @@ public final class SampleMessages {
     return builder(queue, "").body(body).build();
   }
 
-  /** A builder with everything but the properties set. */
+  /**
+   * Returns a builder in which all fields except the properties are set.
+   */
   public static MessageBuilder builder(QueueId queue, String text) {
     return new MessageBuilder()
         .queue(queue)
@@ -62,7 +70,9 @@ public final class SampleMessages {
     return UTF_8.decode(message.body()).toString();
   }
 
-  /** The message without what engines stamp, for comparing what was sent with what is read. */
+  /**
+   * Returns the message without the fields that engines assign, so that a sent message can be compared with a read one.
+   */
   public static Message unstamped(Message message) {
     return message.stamped(0, 0, 0);
   }

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** One store of the engine under test, and the world around it. Not thread-safe. */
+/**
+ * Manages one store of the engine under test, with its clock, disk and settings. Not thread-safe.
+ */
 public final class StorageFixture implements AutoCloseable {
 
   private final EngineUnderTest engine;
@@ -18,13 +20,17 @@ public final class StorageFixture implements AutoCloseable {
   private UnaryOperator<StorageSettings> overrides = UnaryOperator.identity();
   private @Nullable Storage storage;
 
-  /** A fixture whose store is not open yet. */
+  /**
+   * Creates a fixture whose store is not open yet.
+   */
   public StorageFixture(EngineUnderTest engine, Path directory) {
     this.engine = engine;
     this.directory = directory;
   }
 
-  /** Reads another fixture's clock from the next {@link #open()} on. */
+  /**
+   * Uses the given clock, for example that of another fixture, from the next {@link #open()} on.
+   */
   public StorageFixture clock(ManualTimeSource clock) {
     this.time = clock;
     return this;
@@ -57,7 +63,9 @@ public final class StorageFixture implements AutoCloseable {
     return open();
   }
 
-  /** The same, unless the engine would forget everything. */
+  /**
+   * Reopens the store if the engine is persistent. Otherwise does nothing.
+   */
   public void restart() {
     if (engine.persistent()) {
       reopen();

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 
-/** What one file would have after a power cut, where that differs from what was written. */
+/**
+ * Tracks the sectors of one file whose content after a power loss would differ from the written content.
+ */
 final class UnsyncedSectors {
 
   private final int sectorBytes;
@@ -24,7 +26,9 @@ final class UnsyncedSectors {
     this.durableSize = durableSize;
   }
 
-  /** Keeps the durable content of the sectors that are about to be written. */
+  /**
+   * Saves the durable content of the sectors that are about to be overwritten.
+   */
   void remember(DiskFile file, long position, int length) throws IOException {
     if (length == 0) {
       return;
@@ -39,19 +43,25 @@ final class UnsyncedSectors {
     }
   }
 
-  /** Everything written so far is durable, except what a failed force left behind. */
+  /**
+   * Records that all writes so far are durable, except for the sectors covered by a failed force.
+   */
   void forced(long size) {
     durable.clear();
     durableSize = size;
   }
 
-  /** The kernel believes these sectors to be clean: no later force will write them. */
+  /**
+   * Simulates that the kernel marks the dirty sectors as clean, so that no later force writes them.
+   */
   void markedCleanByFailure() {
     durable.forEach(doomed::putIfAbsent);
     durable.clear();
   }
 
-  /** Takes back what does not survive. */
+  /**
+   * Reverts the sectors that do not survive the power loss.
+   */
   void lose(Path path, Random random, double survival) throws IOException {
     markedCleanByFailure();
     try (DiskFile file = Disk.real().open(path)) {
@@ -73,7 +83,9 @@ final class UnsyncedSectors {
     doomed.clear();
   }
 
-  /** Up to a sector of content; shorter, or nothing, beyond the durable end. */
+  /**
+   * Returns the content of a sector. The result is shorter or empty beyond the durable end of the file.
+   */
   private byte[] content(DiskFile file, long sector) throws IOException {
     long position = sector * sectorBytes;
     long inside = Math.min(durableSize, file.size()) - position;

@@ -3,7 +3,9 @@ package io.escrowmq.samples.bank.contract;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.statement.PreparedBatch;
 
-/** The table of accounts, which each service has in its own database beside tables of its own. */
+/**
+ * The account table, which each service has in its own database beside its other tables.
+ */
 public final class Accounts {
   private static final String DDL =
       """

@@ -1,6 +1,5 @@
 /**
- * What the two services have in common: the message they exchange ({@link
- * io.escrowmq.samples.bank.contract.Transfer}), where they exchange it, and the table of accounts.
+ * The code that the two services share: their message ({@link io.escrowmq.samples.bank.contract.Transfer}), their connection settings, and the account table.
  */
 @NullMarked
 package io.escrowmq.samples.bank.contract;

@@ -9,13 +9,14 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 
 /**
- * Accounts of the credit side, and the inbox that makes crediting idempotent: its row and the new
- * balance are one database transaction. Safe for use by many threads.
+ * The accounts of the credit side, and the inbox that makes crediting idempotent: the inbox row and the new balance are written in one database transaction. Thread-safe.
  */
 public final class CreditDatabase {
   private static final String GROUP = "credit-service";
 
-  /** Without a key: nothing but the inbox keeps a transfer from being here twice. */
+  /**
+   * Has no primary key, so that only the inbox prevents duplicate rows.
+   */
   private static final String RECEIPTS =
       """
       CREATE TABLE receipt (
@@ -34,7 +35,7 @@ public final class CreditDatabase {
 
   /** Creates the tables and opens the accounts, all with the same balance. */
   public void create(int accounts, long openingBalanceCents) {
-    // The script of H2 is that of PostgreSQL, too.
+    // The H2 script also works on PostgreSQL.
     Accounts.open(jdbi, accounts, openingBalanceCents, RECEIPTS, Inbox.ddl("H2"));
   }
 

@@ -2,14 +2,22 @@ package io.escrowmq.samples.bank.credit;
 
 import io.escrowmq.samples.bank.contract.Transfer;
 
-/** Told about each message that the credit side handled. Called on the consumer's threads. */
+/**
+ * Observes each message that the credit side handles. Called on the consumer's threads.
+ */
 public interface CreditObserver {
-  /** A message was delivered, for the first time or again; what becomes of it is told later. */
+  /**
+   * Called for each delivery or redelivery of a message, before the result is reported.
+   */
   default void delivered(String txId) {}
 
-  /** The money arrived. */
+  /**
+   * Called when the money has been credited.
+   */
   void credited(Transfer transfer);
 
-  /** The message came again and changed nothing. */
+  /**
+   * Called when a redelivered message has changed nothing.
+   */
   void duplicateFiltered(Transfer transfer);
 }

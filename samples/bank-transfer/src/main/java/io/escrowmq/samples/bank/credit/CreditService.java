@@ -15,14 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The receiving service. A message may come more than once (its acknowledgement got lost, a
- * consumer or the server was restarted); the inbox of {@link CreditDatabase} makes that harmless.
+ * The receiving service. A message may be delivered more than once, after a lost acknowledgement or a restart of a consumer or the server. The inbox of {@link CreditDatabase} filters the duplicates.
  */
 public final class CreditService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CreditService.class);
   private static final int CONSUMER_THREADS = 4;
 
-  /** Level 1 is one second: how long the server waits before it delivers a message again. */
+  /**
+   * The delay before a redelivery. Level 1 is one second.
+   */
   private static final int RETRY_DELAY_LEVEL = 1;
 
   private final DefaultMQPushConsumer consumer;

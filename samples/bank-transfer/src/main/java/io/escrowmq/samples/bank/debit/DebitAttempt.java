@@ -4,9 +4,7 @@ import io.escrowmq.samples.bank.contract.Transfer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to make a transfer with one message: the argument that the client hands through to
- * the local transaction. The client runs the local transaction on the thread that sends, so this
- * needs no lock.
+ * One attempt to make a transfer with one message. The client passes this object to the local transaction, which runs on the sending thread, so no lock is needed.
  */
 final class DebitAttempt {
   private final Transfer transfer;
@@ -30,7 +28,9 @@ final class DebitAttempt {
     begun = true;
   }
 
-  /** How the local transaction ended; null if it was not run, or if the database could not say. */
+  /**
+   * Returns the result of the local transaction, or null if it did not run or its outcome is unknown.
+   */
   @Nullable DebitResult result() {
     return result;
   }

@@ -12,8 +12,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * Accounts of the debit side, the transfers taken from them, and the journal that says which of
- * them committed. One method is one database transaction. Safe for use by many threads.
+ * The accounts of the debit side, the transfers debited from them, and the journal of committed transactions. Each method is one database transaction. Thread-safe.
  */
 public final class DebitDatabase {
   /** The business rule of this bank: no single transfer above this amount, in cents. */
@@ -100,10 +99,8 @@ public final class DebitDatabase {
   }
 
   /**
-   * The answer to a check-back, and from now on the only one: whether the debit that belongs to
-   * this message committed.
-   *
-   * @return empty if that cannot be said now: the server will ask again
+   * Answers a check-back: whether the debit of this message committed. The answer is final.
+   * @return empty if the outcome is not known yet; the server then checks back again
    */
   Optional<Boolean> hasCommitted(String txId) throws SQLException {
     return journal.hasCommitted(dataSource, txId);

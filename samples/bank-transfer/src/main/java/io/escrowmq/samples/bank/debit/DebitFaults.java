@@ -3,22 +3,24 @@ package io.escrowmq.samples.bank.debit;
 import io.escrowmq.samples.bank.contract.Transfer;
 
 /**
- * Places where the demo breaks this service on purpose. A real service has none of these: it passes
- * {@link #NONE}.
+ * The points at which the demo injects faults into this service. A real service passes {@link #NONE}.
  */
 public interface DebitFaults {
-  /** Nothing goes wrong. */
+  /**
+   * Injects no faults.
+   */
   DebitFaults NONE = new DebitFaults() {};
 
   /** Called when the half message is stored and the local transaction has not begun. */
   default void beforeDebit(Transfer transfer, String txId) {}
 
-  /** Called when the local transaction has committed and the server has not been told. */
+  /**
+   * Called after the local transaction has ended and before the decision is sent to the server.
+   */
   default void afterDebit(Transfer transfer, String txId) {}
 
   /**
-   * Whether this service loses track of the outcome, as it would when the answer to a database
-   * commit is lost.
+   * Whether this service reports an unknown outcome, as it would if the response to a database commit were lost.
    */
   default boolean losesOutcome(Transfer transfer) {
     return false;

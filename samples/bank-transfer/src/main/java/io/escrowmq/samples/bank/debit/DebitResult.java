@@ -2,15 +2,20 @@ package io.escrowmq.samples.bank.debit;
 
 /** How a local transaction of the debit side ended. */
 public enum DebitResult {
-  /** The money is taken and the journal says so: the message must become visible. */
+  /**
+   * The account is debited and the journal row is written. The message must become visible.
+   */
   DEBITED,
-  /** A business rule said no: nothing changed. */
+  /**
+   * A business rule rejected the transfer. Nothing changed.
+   */
   REFUSED,
-  /** An earlier attempt with another message already took the money: nothing changed now. */
+  /**
+   * An earlier attempt with another message already debited the account. This attempt changed nothing.
+   */
   ALREADY_DEBITED,
   /**
-   * A check-back came before the local transaction and rolled this message back: nothing changed;
-   * try again with a new message.
+   * A check-back arrived before the local transaction committed, and rolled the message back. Nothing changed; retry with a new message.
    */
   FENCED
 }

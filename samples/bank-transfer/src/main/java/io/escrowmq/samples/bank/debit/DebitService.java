@@ -19,8 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The paying service. {@link #transfer} takes the money in its own database and sends the message;
- * the message becomes visible if and only if the money was taken. Safe for use by many threads.
+ * The paying service. {@link #transfer} debits an account in the service's own database and sends a message, which becomes visible if and only if the debit commits. Thread-safe.
  */
 public final class DebitService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DebitService.class);
@@ -47,25 +46,23 @@ public final class DebitService implements AutoCloseable {
     producer.setSendMsgTimeout((int) SEND_TIMEOUT.toMillis());
     producer.setExecutorService(checkThreads);
     producer.setTransactionListener(new DebitTransactionListener(database, faults, checks));
-    // Without it the client knows no server before its first send, and no server knows the client.
+    // Without this call, the client connects to no broker before its first send, and so receives no
+    // check-backs.
     producer.setTopics(List.of(topic));
   }
 
   /**
-   * Connects. From now on this instance answers check-backs, also for messages that other instances
-   * sent.
+   * Connects. This instance then answers check-backs, including those for messages that other instances sent.
    */
   public void start() throws MQClientException {
     producer.start();
   }
 
   /**
-   * Creates the topic, so that consumers find it before the first message. Creating it again
-   * changes nothing.
-   *
-   * @param queues how many queues it gets
-   * @param patience for how long to try
-   * @throws MQClientException when the server did not take the request for the whole time
+   * Creates the topic, so that consumers find it before the first message. Idempotent.
+   * @param queues the number of queues
+   * @param patience how long to retry
+   * @throws MQClientException if the server did not accept the request within the timeout
    */
   @SuppressWarnings(
       "deprecation") // The client has no other call; operators use the server's tools.
@@ -85,20 +82,18 @@ public final class DebitService implements AutoCloseable {
     }
   }
 
-  /** Waits a moment before another try; says whether this service was closed meanwhile. */
+  /**
+   * Waits before a retry. Returns whether this service was closed in the meantime.
+   */
   private boolean pause() throws InterruptedException {
     return closed.await(RETRY_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**
-   * Makes one transfer. While the server cannot be reached it tries again, each time with a new
-   * message: the message of a failed attempt may have been stored, but nothing was taken for it, so
-   * its check-back rolls it back.
-   *
-   * @param patience for how long to try
-   * @return the end of the local transaction, or null if only the journal knows it: a check-back
-   *     will settle it
-   * @throws TransferFailedException when the server did not take a message for the whole time
+   * Makes one transfer. Retries while the server is unreachable, each time with a new message. The message of a failed attempt may have been stored, but it has no debit, so its check-back rolls it back.
+   * @param patience how long to retry
+   * @return the result of the local transaction, or null if the result is unknown and a check-back will settle it from the journal
+   * @throws TransferFailedException if the server accepted no message within the timeout
    */
   public @Nullable DebitResult transfer(Transfer transfer, Duration patience)
       throws TransferFailedException, InterruptedException {
@@ -123,7 +118,7 @@ public final class DebitService implements AutoCloseable {
           new Message(topic, "transfer", transfer.id(), transfer.toBody()), attempt);
       return null;
     } catch (MQClientException e) {
-      LOG.warn("transfer {}: no message stored, trying again: {}", transfer.id(), e.toString());
+      LOG.warn("transfer {}: the send failed, retrying: {}", transfer.id(), e.toString());
       return e;
     }
   }

@@ -12,9 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two questions of a transactional message: "do your local transaction now" and, when the
- * answer got lost, "how did it end?". The second may be asked of any instance of the service, so
- * the answer comes from the database and never from memory.
+ * The two callbacks of a transactional message: one runs the local transaction, and the other answers a check-back if the decision was lost. Any instance of the service may receive a check-back, so the answer comes from the database and never from memory.
  */
 final class DebitTransactionListener implements TransactionListener {
   private static final Logger LOG = LoggerFactory.getLogger(DebitTransactionListener.class);
@@ -47,8 +45,8 @@ final class DebitTransactionListener implements TransactionListener {
           ? LocalTransactionState.COMMIT_MESSAGE
           : LocalTransactionState.ROLLBACK_MESSAGE;
     } catch (SQLException | JdbiException e) {
-      // The commit may or may not have happened. Say so: the server asks later, and the journal
-      // knows.
+      // The commit may or may not have happened. A later check-back reads the outcome from the
+      // journal.
       LOG.warn(
           "transfer {}: the database failed, outcome unknown until the check-back",
           transfer.id(),
@@ -71,7 +69,7 @@ final class DebitTransactionListener implements TransactionListener {
           : LocalTransactionState.ROLLBACK_MESSAGE;
     } catch (SQLException e) {
       LOG.warn(
-          "check-back of transfer {}: the database cannot answer now, it will be asked again",
+          "check-back of transfer {}: the database failed, the server will check back again",
           transfer.id(),
           e);
       return LocalTransactionState.UNKNOW;

@@ -5,7 +5,9 @@ import java.io.Serial;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A transfer could not be made because the server took no message for it. No money was taken. */
+/**
+ * A transfer failed because the server accepted no message for it. No money was debited.
+ */
 public final class TransferFailedException extends Exception {
   @Serial private static final long serialVersionUID = 1L;
 
@@ -13,7 +15,7 @@ public final class TransferFailedException extends Exception {
     super(
         "Transfer "
             + transfer.id()
-            + " was not made: the server took no message for it within "
+            + " was not made: the server accepted no message for it within "
             + patience.toSeconds()
             + " s"
             + (cause == null ? "." : ": " + cause.getMessage()),

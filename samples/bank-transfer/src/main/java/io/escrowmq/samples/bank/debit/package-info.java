@@ -1,8 +1,5 @@
 /**
- * The paying side: takes money from an account in its own database and sends a message that becomes
- * visible exactly when that database transaction commits. Start at {@link
- * io.escrowmq.samples.bank.debit.DebitService}; what makes check-back safe is {@link
- * io.escrowmq.journal.Journal}.
+ * The paying side: debits an account in its own database, and sends a message that becomes visible if and only if that database transaction commits. Start at {@link io.escrowmq.samples.bank.debit.DebitService}; {@link io.escrowmq.journal.Journal} makes the check-back safe.
  */
 @NullMarked
 package io.escrowmq.samples.bank.debit;

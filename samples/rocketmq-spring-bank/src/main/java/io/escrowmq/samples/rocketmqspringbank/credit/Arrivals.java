@@ -7,7 +7,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Puts money that arrives into accounts. */
+/**
+ * Credits incoming transfers to accounts.
+ */
 @Component
 @RocketMQMessageListener(topic = "transfers", consumerGroup = "credit-bank")
 public class Arrivals implements RocketMQListener<Transfer> {
@@ -18,7 +20,9 @@ public class Arrivals implements RocketMQListener<Transfer> {
     this.database = database;
   }
 
-  /** A message may be delivered again: the table's key keeps two deliveries at once apart. */
+  /**
+   * A message may be redelivered. The table's primary key prevents two concurrent deliveries from both crediting.
+   */
   @Override
   @Transactional
   public void onMessage(Transfer transfer) {

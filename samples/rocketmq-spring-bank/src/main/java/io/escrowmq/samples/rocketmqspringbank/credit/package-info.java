@@ -1,4 +1,6 @@
-/** The bank that money comes to. */
+/**
+ * The bank that receives the money.
+ */
 @NullMarked
 package io.escrowmq.samples.rocketmqspringbank.credit;
 

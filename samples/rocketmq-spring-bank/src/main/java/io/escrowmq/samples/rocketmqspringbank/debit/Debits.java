@@ -5,7 +5,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Repository;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The local transaction: a class of its own, because a call within a class would have none. */
+/**
+ * The local transaction. It is a separate class because Spring starts no transaction for a call within the same class.
+ */
 @Repository
 class Debits {
 

@@ -9,7 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.messaging.Message;
 
-/** Debits the account between the half message and its decision, and answers the server. */
+/**
+ * Debits the account between the half message and its decision, and answers check-backs.
+ */
 @RocketMQTransactionListener
 @SuppressWarnings("rawtypes") // the interface says so
 class PaymentTransactions implements RocketMQLocalTransactionListener {

@@ -1,4 +1,6 @@
-/** The bank that money leaves: three classes, where the starter of EscrowMQ needs one method. */
+/**
+ * The bank that sends the money. It takes three classes, where EscrowMQ's starter needs one method.
+ */
 @NullMarked
 package io.escrowmq.samples.rocketmqspringbank.debit;
 

@@ -5,7 +5,9 @@ import io.escrowmq.spring.EscrowListener;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Puts money that arrives into accounts. */
+/**
+ * Credits incoming transfers to accounts.
+ */
 @Component
 class Arrivals {
 
@@ -15,7 +17,9 @@ class Arrivals {
     this.database = database;
   }
 
-  /** Happens once, however often the message is delivered. */
+  /**
+   * Takes effect once, however often the message is delivered.
+   */
   @EscrowListener(topic = "transfers", group = "credit-bank")
   void credit(Transfer transfer) {
     database

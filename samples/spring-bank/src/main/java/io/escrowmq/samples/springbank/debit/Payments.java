@@ -6,7 +6,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Takes money from accounts and sends it to the other bank. */
+/**
+ * Debits accounts and sends the money to the other bank.
+ */
 @Service
 public class Payments {
 
@@ -18,7 +20,9 @@ public class Payments {
     this.messages = messages;
   }
 
-  /** The money leaves the account exactly if the message goes out. */
+  /**
+   * The account is debited if and only if the message is sent.
+   */
   @Transactional
   public void pay(Transfer transfer) {
     database

@@ -1,4 +1,6 @@
-/** The bank that money leaves. Start at {@link io.escrowmq.samples.springbank.debit.Payments}. */
+/**
+ * The bank that sends the money. Start at {@link io.escrowmq.samples.springbank.debit.Payments}.
+ */
 @NullMarked
 package io.escrowmq.samples.springbank.debit;
 

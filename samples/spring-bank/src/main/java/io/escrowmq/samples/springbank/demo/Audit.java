@@ -8,10 +8,8 @@ import java.util.TreeMap;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * The judgement, from the databases alone: every transfer that left one bank has come to the other
- * one, once and with the same amount, and the accounts say so too.
- *
- * @param findings all that is wrong, a line each; empty if the money was conserved
+ * Verifies a run from the databases alone: every transfer that left one bank has arrived at the other, once and with the same amount, and the account balances agree.
+ * @param findings one line for each violation; empty if the money was conserved
  */
 record Audit(Books books, List<String> findings) {
 
@@ -20,9 +18,8 @@ record Audit(Books books, List<String> findings) {
   private record Movement(String id, long cents, int times) {}
 
   /**
-   * Reads both databases, when nothing moves any more.
-   *
-   * @param startCents all the money before the first transfer
+   * Reads both databases. Call it after all transfers have stopped.
+   * @param startCents the total before the first transfer
    */
   static Audit of(JdbcClient debitBank, JdbcClient creditBank, long startCents) {
     Map<String, Movement> left = movements(debitBank);
@@ -65,7 +62,9 @@ record Audit(Books books, List<String> findings) {
     return findings.isEmpty();
   }
 
-  /** The end of the report. */
+  /**
+   * Returns the last part of the report: the verdict and any findings.
+   */
   String text() {
     String verdict = row("money conserved", conserved() ? "yes" : "NO");
     if (conserved()) {
@@ -79,7 +78,9 @@ record Audit(Books books, List<String> findings) {
         + System.lineSeparator();
   }
 
-  /** A line of the report. */
+  /**
+   * Formats a line of the report.
+   */
   static String row(String name, Object value) {
     return "  %-28s %15s%n".formatted(name, value);
   }

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One bank as a process of its own, which is started again when it was killed. Thread-safe. */
+/**
+ * Runs one bank in a separate process, and restarts it after a kill. Thread-safe.
+ */
 final class BankProcess implements AutoCloseable {
 
   private static final Duration DEAD_FOR = Duration.ofSeconds(1);
@@ -26,7 +28,9 @@ final class BankProcess implements AutoCloseable {
   private int kills;
   private boolean closed;
 
-  /** What it is doing. */
+  /**
+   * The state of the process.
+   */
   enum State {
     /** Killed a moment ago, or not started yet. */
     DOWN,
@@ -35,10 +39,9 @@ final class BankProcess implements AutoCloseable {
   }
 
   /**
-   * Not started yet.
-   *
-   * @param application its main class
-   * @param folder for its logs
+   * Creates the supervisor without starting the bank.
+   * @param application the bank's main class
+   * @param folder the directory for the logs
    */
   BankProcess(
       Class<?> application, Path java, List<String> arguments, String databaseUrl, Path folder) {
@@ -50,9 +53,8 @@ final class BankProcess implements AutoCloseable {
   }
 
   /**
-   * Starts it if it was killed a second ago, and finds out whether it is open.
-   *
-   * @throws DemoFailure if it ended by itself
+   * Starts the bank if it has been down for a second, and returns its state.
+   * @throws DemoFailure if the bank exited without being killed
    */
   synchronized State care() {
     if (closed) {
@@ -83,7 +85,7 @@ final class BankProcess implements AutoCloseable {
           "Read its whole log, kept at " + ended.log() + ".");
     }
     if (state != State.DOWN) {
-      kills++; // by somebody else
+      kills++; // killed from outside the demo
     }
     program = null;
     state = State.DOWN;
@@ -110,7 +112,9 @@ final class BankProcess implements AutoCloseable {
     state = State.STARTING;
   }
 
-  /** SIGKILL: it gets no chance to finish anything. */
+  /**
+   * Kills the bank with SIGKILL, without a graceful shutdown.
+   */
   synchronized void kill() {
     if (program != null) {
       program.kill();
@@ -119,7 +123,9 @@ final class BankProcess implements AutoCloseable {
     }
   }
 
-  /** SIGTERM: it finishes what it is doing, and is not started again. */
+  /**
+   * Stops the bank gracefully with SIGTERM. The bank is not restarted.
+   */
   @Override
   public synchronized void close() {
     closed = true;
@@ -132,7 +138,9 @@ final class BankProcess implements AutoCloseable {
     return state;
   }
 
-  /** How often it was killed. */
+  /**
+   * Returns the number of times that the bank was killed.
+   */
   synchronized int kills() {
     return kills;
   }

@@ -3,29 +3,34 @@ package io.escrowmq.samples.springbank.demo;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * Where the money is, as the databases say.
- *
- * @param debitCents in the accounts of the debit bank
- * @param creditCents in the accounts of the credit bank
- * @param sent transfers that left the debit bank
- * @param sentCents what they were worth
- * @param arrived transfers that came to the credit bank
- * @param arrivedCents what they were worth
+ * The balances and transfer totals read from both databases.
+ * @param debitCents the sum of the debit bank's accounts
+ * @param creditCents the sum of the credit bank's accounts
+ * @param sent the number of transfers that left the debit bank
+ * @param sentCents their total amount
+ * @param arrived the number of transfers that arrived at the credit bank
+ * @param arrivedCents their total amount
  */
 record Books(
     long debitCents, long creditCents, int sent, long sentCents, int arrived, long arrivedCents) {
 
-  /** Before anybody looked. */
+  /**
+   * The value before the first read.
+   */
   static final Books EMPTY = new Books(0, 0, 0, 0, 0, 0);
 
-  /** One statement, so that accounts and transfers are of the same moment. */
+  /**
+   * A single statement, so that accounts and transfers come from the same snapshot.
+   */
   private static final String LOOK =
       "select (select sum(cents) from account) as balance, count(*) as transfers,"
           + " coalesce(sum(cents), 0) as moved from transfer";
 
   private record Side(long balance, int transfers, long moved) {}
 
-  /** Reads the credit bank first: what it has arrived has left the other one before. */
+  /**
+   * Reads the credit bank first, so that every transfer counted as arrived is also counted as sent.
+   */
   static Books read(JdbcClient debitBank, JdbcClient creditBank) {
     Side credit = creditBank.sql(LOOK).query(Side.class).single();
     Side debit = debitBank.sql(LOOK).query(Side.class).single();
@@ -38,12 +43,16 @@ record Books(
         credit.moved());
   }
 
-  /** Money that has left one bank and not come to the other one. */
+  /**
+   * Returns the money that has left one bank and not yet arrived at the other.
+   */
   long inFlightCents() {
     return sentCents - arrivedCents;
   }
 
-  /** Accounts, and what is on its way: the same at every moment. */
+  /**
+   * Returns the balances plus the money in flight. This sum is constant.
+   */
   long totalCents() {
     return debitCents + creditCents + inFlightCents();
   }

@@ -12,13 +12,14 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * Customers of the debit bank, who pay all the time. The demo adds them to the application, which
- * knows nothing of them.
+ * Simulates customers of the debit bank by making payments continuously. The demo adds this bean to the application, which does not depend on it.
  */
 @EnableScheduling
 public class Customers {
 
-  /** Property with the name of a file: customers stop when it is there. */
+  /**
+   * The property that names a marker file. Payments stop when the file exists.
+   */
   static final String CLOSED = "demo.closed";
 
   private static final List<String> PAYERS = List.of("Anna", "Ben", "Clara", "David");

@@ -8,21 +8,26 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * The databases of the two banks, as JDBC URLs with all that it takes to connect: schemas of a
- * PostgreSQL, or databases of an H2 server. They live longer than the banks, as in real life.
+ * The JDBC URLs, including credentials, of the two banks' databases: PostgreSQL schemas, or databases of an H2 server. The databases outlive the banks' processes, as in production.
  */
 record Databases(String debit, String credit, Optional<H2Server> h2) implements AutoCloseable {
 
-  /** On a PostgreSQL: where the debit bank leaves its messages. */
+  /**
+   * The debit bank's schema on PostgreSQL, in which the bank also enqueues its messages.
+   */
   static final String DEBIT_SCHEMA = "debit_bank";
 
-  /** Two new H2 databases in the folder. */
+  /**
+   * Creates two H2 databases in the directory.
+   */
   static Databases h2(Path folder) throws SQLException {
     H2Server server = H2Server.start(folder);
     return new Databases(server.url("debit-bank"), server.url("credit-bank"), Optional.of(server));
   }
 
-  /** Two new schemas of the PostgreSQL, in the place of those of an earlier demo. */
+  /**
+   * Creates two PostgreSQL schemas, replacing those of an earlier run.
+   */
   static Databases postgres(String url) {
     return new Databases(schema(url, DEBIT_SCHEMA), schema(url, "credit_bank"), Optional.empty());
   }
@@ -38,7 +43,9 @@ record Databases(String debit, String credit, Optional<H2Server> h2) implements 
     return own;
   }
 
-  /** One connection, for one thread at a time. */
+  /**
+   * Returns a data source with a single connection. Not thread-safe.
+   */
   static SingleConnectionDataSource connect(String url) {
     return new SingleConnectionDataSource(url, true);
   }

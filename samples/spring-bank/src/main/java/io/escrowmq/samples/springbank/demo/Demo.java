@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** One run: starts everything, has the {@link Plot} happen, counts the money, ends everything. */
+/**
+ * One run of the demo: starts the processes, runs the {@link Plot}, audits the money, and stops the processes.
+ */
 final class Demo implements Command.Run {
 
   private final DemoOptions options;
@@ -53,7 +55,9 @@ final class Demo implements Command.Run {
     }
   }
 
-  /** Not while {@link #close} runs: what was started would stay. */
+  /**
+   * Synchronized with {@link #close}, which would otherwise leave newly started processes running.
+   */
   private synchronized Stage start() throws SQLException {
     out.println("Starting a server and two banks.");
     Stage started = Stage.set(options, folder);

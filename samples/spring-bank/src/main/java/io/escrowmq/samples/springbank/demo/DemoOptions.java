@@ -9,15 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The command line.
- *
+ * The command line options.
  * @param serverJar the server to start as a child process
  * @param java the {@code java} command that runs the two banks, 17 or newer
- * @param settings further settings of the server, as {@code --key=value}
- * @param duration how long customers pay, from the first transfer that arrives; empty: until Ctrl-C
- * @param kills how often each bank is killed at least, whatever the time that takes; 0 if somebody
- *     does it on the page
- * @param port of the page, 0 for a free one
+ * @param settings further server settings, as {@code --key=value}
+ * @param duration how long payments continue after the first transfer arrives; empty for until Ctrl-C
+ * @param kills the minimum number of kills of each bank, however long that takes; 0 if the user kills them on the page
+ * @param port the page's port, or 0 for a free one
  * @param keep whether to leave data and logs on disk
  */
 record DemoOptions(
@@ -82,7 +80,9 @@ record DemoOptions(
         given.has("--keep"));
   }
 
-  /** The PostgreSQL in which the server keeps everything; empty if it keeps it elsewhere. */
+  /**
+   * Returns the URL of the PostgreSQL that the server uses as its store, or empty if the server uses another store.
+   */
   Optional<String> postgres() {
     return settings.stream()
         .filter(setting -> setting.startsWith(JDBC_URL + "jdbc:postgresql:"))

@@ -15,12 +15,13 @@ import java.util.function.Supplier;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The page that shows the money, for browsers of this machine: {@code GET /}, {@code GET /view},
- * and {@code POST /kill/debit} or {@code /kill/credit}.
+ * Serves the page that shows the balances to browsers on this machine: {@code GET /}, {@code GET /view}, and {@code POST /kill/debit} or {@code /kill/credit}.
  */
 final class Page implements AutoCloseable {
 
-  /** Other pages cannot make a browser send it here. */
+  /**
+   * A custom header that prevents cross-site requests: pages of other origins cannot make a browser send it.
+   */
   private static final String BUTTON = "X-Button";
 
   private static final JsonMapper JSON = new JsonMapper();
@@ -41,10 +42,9 @@ final class Page implements AutoCloseable {
   }
 
   /**
-   * Opens it.
-   *
-   * @param port 0 for a free one
-   * @param buttons what happens after a POST to these paths
+   * Starts the HTTP server.
+   * @param port 0 for a free port
+   * @param buttons the action for each POST request
    */
   static Page open(int port, Supplier<View> view, Map<String, Runnable> buttons)
       throws IOException {
@@ -53,7 +53,7 @@ final class Page implements AutoCloseable {
       server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     } catch (IOException e) {
       throw new DemoFailure(
-          "The page cannot have port " + port + ": " + e.getMessage(),
+          "The page cannot listen on port " + port + ": " + e.getMessage(),
           "Choose another one with --port, or leave it out.",
           e);
     }
@@ -63,7 +63,9 @@ final class Page implements AutoCloseable {
     return page;
   }
 
-  /** Where it is. */
+  /**
+   * Returns the page's URL.
+   */
   String address() {
     return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
   }
@@ -87,7 +89,9 @@ final class Page implements AutoCloseable {
     }
   }
 
-  /** A name that somebody else let point to this machine is not one of it. */
+  /**
+   * Checks the Host header, to reject foreign names that resolve to this machine (DNS rebinding).
+   */
   private boolean isForThisMachine(HttpExchange exchange) {
     String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
     return host.matches("(127\\.0\\.0\\.1|localhost):" + server.getAddress().getPort());

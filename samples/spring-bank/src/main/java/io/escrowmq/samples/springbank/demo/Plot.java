@@ -15,15 +15,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens: both banks open, customers pay, one bank after the other is killed and comes back,
- * the customers stop, and what is on its way arrives. Only the accessors are for other threads.
+ * The demo's scenario: both banks start, customers pay, the banks are killed and restarted in turn, the payments stop, and the transfers in flight arrive. Other threads may only call the accessors.
  */
 final class Plot {
 
   private static final long LOOK_MS = 200;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** How long both banks are open between two kills. */
+  /**
+   * How long both banks run between two kills.
+   */
   private static final Duration CALM = Duration.ofSeconds(3);
 
   private final DemoOptions options;
@@ -35,10 +36,9 @@ final class Plot {
   private volatile @Nullable Long startCents;
 
   /**
-   * Nothing has happened yet.
-   *
-   * @param reader looks into the databases, when both banks have made their tables
-   * @param ended counted down to stop everything
+   * Creates the scenario without starting it.
+   * @param reader reads the databases; called only after both banks have created their tables
+   * @param ended counted down to stop the scenario
    */
   Plot(
       DemoOptions options,
@@ -53,17 +53,23 @@ final class Plot {
     this.ended = ended;
   }
 
-  /** Where the money was at the last look. */
+  /**
+   * Returns the balances from the last poll.
+   */
   Books books() {
     return books;
   }
 
-  /** All the money; null as long as it is not known. */
+  /**
+   * Returns the initial total, or null until it is known.
+   */
   @Nullable Long startCents() {
     return startCents;
   }
 
-  /** Opens both banks, and tells how much money there is. */
+  /**
+   * Starts both banks, and returns the total amount of money.
+   */
   long open() throws InterruptedException {
     await("both banks are open", this::bothOpen);
     books = reader.get();
@@ -73,7 +79,9 @@ final class Plot {
     return total;
   }
 
-  /** Lets customers pay, and kills the banks in turn; tells how long that took. */
+  /**
+   * Kills the banks in turn while customers pay, and returns the elapsed time.
+   */
   Duration pay() throws InterruptedException {
     long beginNanos = System.nanoTime();
     while (!isOver(beginNanos)) {
@@ -104,12 +112,14 @@ final class Plot {
         debit ? "debit" : "credit");
   }
 
-  /** Until nothing is on its way, and nobody can send any more; gives up after some minutes. */
+  /**
+   * Stops the payments and waits until no transfer is in flight. Gives up after a few minutes.
+   */
   void settle() throws IOException, InterruptedException {
     Files.createFile(stage.closing());
-    out.println("The customers have stopped. Waiting for what is on its way.");
+    out.println("The customers have stopped. Waiting for the transfers in flight.");
     if (within(PATIENCE, () -> look() && books.inFlightCents() == 0)) {
-      // A payment may have begun before they stopped, and have committed after the last look.
+      // A payment may have started before the stop and committed after the last poll.
       stage.debitBank().close();
       within(
           PATIENCE,
@@ -120,7 +130,9 @@ final class Plot {
     }
   }
 
-  /** Where the money is; and whether both banks are open. */
+  /**
+   * Refreshes the balances, and returns whether both banks are running.
+   */
   private boolean look() {
     books = reader.get();
     return bothOpen();
@@ -135,7 +147,7 @@ final class Plot {
   private void await(String what, BooleanSupplier condition) throws InterruptedException {
     if (!within(PATIENCE, condition)) {
       throw new DemoFailure(
-          "After " + PATIENCE.toSeconds() + " s it is still not so that " + what + ".",
+          "Timed out after " + PATIENCE.toSeconds() + " s while waiting until " + what + ".",
           "Read the logs of the banks, kept beside " + stage.closing() + ".");
     }
   }

@@ -14,9 +14,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * All that runs: a server, two databases and two banks.
- *
- * @param closing a file that customers look for: they stop paying when it is there
+ * The processes of a run: a server, two databases and two banks.
+ * @param closing the marker file whose existence stops the payments
  */
 record Stage(
     ServerProcess server,
@@ -26,10 +25,12 @@ record Stage(
     Path closing)
     implements AutoCloseable {
 
-  /** Starts server and databases; the banks start when they are first taken care of. */
+  /**
+   * Starts the server and the databases. Each bank starts at the first call of {@link BankProcess#care}.
+   */
   static Stage set(DemoOptions options, Path folder) throws SQLException {
     List<String> settings = new ArrayList<>(options.settings());
-    // The first question after 2 s instead of 6, so that the demo is short.
+    // The first check-back comes after 2 s instead of 6, to keep the demo short.
     settings.add("--escrowmq.transactions.check-first=2s");
     settings.add("--escrowmq.transactions.check-interval=3s");
     Optional<String> postgres = options.postgres();
@@ -71,7 +72,9 @@ record Stage(
     }
   }
 
-  /** What an administrator does with {@code ./mq intake ddl}: the function escrowmq_send. */
+  /**
+   * Creates the function escrowmq_send, as an administrator does with {@code ./mq intake ddl}.
+   */
   private static void makeIntake(DemoOptions options, Databases databases) {
     String script;
     try {
@@ -84,8 +87,8 @@ record Stage(
               "--schema=" + Databases.DEBIT_SCHEMA);
     } catch (IllegalStateException e) {
       throw new DemoFailure(
-          "There is no script for escrowmq_send: " + e.getMessage(),
-          "Read what it said, above.",
+          "The script for escrowmq_send could not be generated: " + e.getMessage(),
+          "Read the command's output above.",
           e);
     }
     try (SingleConnectionDataSource source = Databases.connect(databases.debit())) {

@@ -3,14 +3,15 @@ package io.escrowmq.samples.springbank.demo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the page shows.
- *
- * @param way how messages become a part of a transaction
- * @param startCents all the money there was at first; null before that is known
+ * The data that the page shows.
+ * @param way how messages become part of a transaction
+ * @param startCents the initial total; null until it is known
  */
 record View(String way, @Nullable Long startCents, Books books, Side debit, Side credit) {
 
-  /** One bank. */
+  /**
+   * The status of one bank.
+   */
   record Side(BankProcess.State state, int kills) {
 
     static Side of(BankProcess bank) {

@@ -14,11 +14,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/** The alerts that there have to be, found without the library. */
+/**
+ * The expected alerts, computed without the streams library.
+ */
 record Recount(int payments, List<Alert> alerts) {
   private static final int MOST_NAMED = 5;
 
-  /** The payments are in the order of their times, and no card has two at the same time. */
+  /**
+   * Computes the alerts. The payments must be in time order, and no card may have two at the same time.
+   */
   static Recount of(Map<String, Customer> customers, List<Payment> payments) {
     Map<String, Deque<Instant>> lastMinute = new HashMap<>();
     List<Alert> alerts = new ArrayList<>();
@@ -34,7 +38,9 @@ record Recount(int payments, List<Alert> alerts) {
     return new Recount(payments.size(), alerts);
   }
 
-  /** Prints how the stored alerts differ; true if they are the same, each of them once. */
+  /**
+   * Prints how the stored alerts differ from the expected ones. Returns true if each expected alert is stored exactly once and there are no others.
+   */
   boolean agreesWith(List<Alert> stored, PrintStream out) {
     List<Alert> missing = without(alerts, stored);
     List<Alert> surplus = without(stored, alerts);
@@ -53,7 +59,9 @@ record Recount(int payments, List<Alert> alerts) {
     return agree;
   }
 
-  /** Each of the others takes away one that is equal. */
+  /**
+   * Returns the multiset difference: each element of {@code others} removes one equal element.
+   */
   private static List<Alert> without(List<Alert> some, List<Alert> others) {
     Map<Alert, Integer> left = new HashMap<>();
     others.forEach(it -> left.merge(it, 1, Integer::sum));

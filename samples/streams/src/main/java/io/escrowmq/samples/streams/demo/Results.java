@@ -18,20 +18,26 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What is in the topic of alerts in the end, when no other instance runs. */
+/**
+ * Reads the final content of the alert topic, after all other instances have stopped.
+ */
 record Results(ServerProcess server, EscrowClient client) {
   private static final Duration CALM = Duration.ofSeconds(2);
 
-  /** How long alerts that should be there are waited for although no task has any lag. */
+  /**
+   * How long to wait for missing alerts after all tasks have caught up.
+   */
   private static final Duration LAST_HOPE = Duration.ofSeconds(15);
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** Runs an instance until nothing is left to do: having all tasks, it can tell. */
+  /**
+   * Runs one instance until all input is processed. The instance can detect that because it owns all tasks.
+   */
   void finish(int expected) throws InterruptedException {
     try (Streams streams = Streams.over(client).start(new FraudAlert().alerts())) {
       long payments = stored("payments");
-      Waiting.await("all payments to be taken", () -> taken(streams, "payments@") >= payments);
+      Waiting.await("all payments to be processed", () -> taken(streams, "payments@") >= payments);
       boolean busy = true;
       while (busy) {
         Waiting.await(
@@ -51,12 +57,14 @@ record Results(ServerProcess server, EscrowClient client) {
         .sum();
   }
 
-  /** Every message of the topic, however alike two are. */
+  /**
+   * Returns every message of the topic, including duplicates.
+   */
   List<Alert> alerts() throws InterruptedException {
     long stored = stored("alerts");
     Format<Alert> json = Format.json(Alert.class);
     Queue<Alert> alerts = new ConcurrentLinkedQueue<>();
-    // One reader, and no kills any more: each message comes once.
+    // With one reader and no more kills, each message is delivered once.
     try (Subscription unused =
         client.listen(
             Listening.to("alerts", "recount").byQueue(),
@@ -71,7 +79,7 @@ record Results(ServerProcess server, EscrowClient client) {
     JsonNode messages = JSON.readTree(answer.startsWith("{") ? answer : "{}").path("messages");
     if (!messages.isNumber()) {
       throw new DemoFailure(
-          "The server does not say how many messages " + topic + " has: " + answer,
+          "The server did not report how many messages " + topic + " has: " + answer,
           "Read its log, kept at " + server.log() + ".");
     }
     return messages.asLong();

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The processes: a server, and instances of the fraud alert. Thread-safe. */
+/**
+ * The processes of a run: a server, and instances of the fraud alert application. Thread-safe.
+ */
 final class Stage implements AutoCloseable {
   final ServerProcess server;
 
@@ -37,7 +39,9 @@ final class Stage implements AutoCloseable {
     }
   }
 
-  /** Returns when all of these instances run. */
+  /**
+   * Starts the instances and waits until all are running.
+   */
   void open(List<String> instances) throws IOException, InterruptedException {
     List<Program> programs = new ArrayList<>();
     for (String instance : instances) {
@@ -76,13 +80,17 @@ final class Stage implements AutoCloseable {
     }
   }
 
-  /** SIGKILL. */
+  /**
+   * Kills an instance with SIGKILL.
+   */
   synchronized void kill(String instance) throws IOException {
     requireOpen();
     Objects.requireNonNull(running.remove(instance)).kill();
   }
 
-  /** SIGKILL; returns when the server is there again. */
+  /**
+   * Kills the server with SIGKILL, restarts it, and waits until it is ready.
+   */
   synchronized void killServer() throws IOException {
     requireOpen();
     server.kill();

@@ -59,7 +59,7 @@ public final class StreamsDemo implements Command.Run {
   }
 
   public static void main(String[] arguments) {
-    // Each kill would bring warnings of the demo's own client.
+    // Otherwise the demo's own client would log warnings after each kill.
     LoggingSystem.get(StreamsDemo.class.getClassLoader())
         .setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.ERROR);
     System.exit(run(List.of(arguments), System.out, System.err));
@@ -111,7 +111,9 @@ public final class StreamsDemo implements Command.Run {
     }
   }
 
-  /** All customers are stored before the first payment, so each alert finds its phone. */
+  /**
+   * All customers are stored before the first payment, so the join finds a phone number for each alert.
+   */
   private Recount shop(Shoppers shoppers) throws InterruptedException {
     Map<String, Customer> customers = shoppers.register();
     List<Payment> payments = new ArrayList<>();
@@ -135,7 +137,9 @@ public final class StreamsDemo implements Command.Run {
     page.note(what);
   }
 
-  /** Each comes when there have been new alerts since the last. */
+  /**
+   * Kills the instances and the server in turn. Each kill waits for new alerts since the previous one.
+   */
   private record Kills(Stage set, AlertPage page, FutureTask<Recount> shopping, PrintStream out) {
     void run() throws IOException, InterruptedException {
       for (int round = 0; round < ROUNDS; round++) {

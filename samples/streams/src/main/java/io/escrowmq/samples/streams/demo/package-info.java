@@ -1,6 +1,5 @@
 /**
- * The command {@code ./mq demo --streams}: runs the fraud alert, kills it, and counts again. No
- * application needs any of this.
+ * The command {@code ./mq demo --streams}: runs the fraud alert application, kills it, and verifies the alerts. Applications need none of this code.
  */
 @NullMarked
 package io.escrowmq.samples.streams.demo;

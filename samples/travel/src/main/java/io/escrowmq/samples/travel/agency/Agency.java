@@ -11,7 +11,9 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 
-/** The application that knows of what steps a trip consists. */
+/**
+ * The application that defines the steps of a trip.
+ */
 @SpringBootApplication(proxyBeanMethods = false)
 public class Agency {
   @Bean

@@ -1,4 +1,6 @@
 package io.escrowmq.samples.travel.agency;
 
-/** What a customer wants. */
+/**
+ * A customer's booking request.
+ */
 public record Trip(String id, String flight, String city, String card) {}

@@ -1,4 +1,6 @@
-/** Defines the saga, starts it for each trip, and hears of its end. */
+/**
+ * Defines the saga, starts it for each trip, and records its result.
+ */
 @NullMarked
 package io.escrowmq.samples.travel.agency;
 

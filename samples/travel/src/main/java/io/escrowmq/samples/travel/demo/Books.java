@@ -8,7 +8,9 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** What the four databases say, read past the applications. */
+/**
+ * Reads the four databases directly, bypassing the applications.
+ */
 record Books(H2Server databases) {
   private JdbcClient of(String application) {
     return JdbcClient.create(new DriverManagerDataSource(databases.url(application)));
@@ -26,7 +28,9 @@ record Books(H2Server databases) {
         .single();
   }
 
-  /** Prints the sums, once no trip is under way; true if they agree. */
+  /**
+   * Prints the totals, and returns whether they agree. Call it when no trip is in progress.
+   */
   boolean audit(PrintStream out) {
     long booked = trips("BOOKED");
     long seats = number("airline", "select sum(seats - free) from flight");

@@ -11,7 +11,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Within the agency's process: ten of them book a trip each second, until a file is there. */
+/**
+ * Simulates customers inside the agency's process: books ten trips per second until a marker file exists.
+ */
 @EnableScheduling
 @Configuration(proxyBeanMethods = false)
 class Customers {

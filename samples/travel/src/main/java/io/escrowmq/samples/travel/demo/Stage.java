@@ -17,7 +17,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/** All that runs: a server, four databases and four applications. Thread-safe. */
+/**
+ * The processes of a run: a server, four databases and four applications. Thread-safe.
+ */
 final class Stage implements AutoCloseable {
   private static final Duration START_PATIENCE = Duration.ofMinutes(2);
 
@@ -30,13 +32,15 @@ final class Stage implements AutoCloseable {
   private int starts;
   private boolean closed;
 
-  /** Starts databases and server. */
+  /**
+   * Starts the databases and the server.
+   */
   Stage(Path java, Path serverJar, List<String> settings, Path folder) throws SQLException {
     this.java = java;
     this.folder = folder;
     this.databases = H2Server.start(folder);
     List<String> all = new ArrayList<>(settings);
-    // The first question after 2 s instead of 6, so that the demo is short.
+    // The first check-back comes after 2 s instead of 6, to keep the demo short.
     all.add("--escrowmq.transactions.check-first=2s");
     all.add("--escrowmq.transactions.check-interval=3s");
     try {
@@ -50,12 +54,16 @@ final class Stage implements AutoCloseable {
     }
   }
 
-  /** No customer comes any more. */
+  /**
+   * Creates the marker file that stops new bookings.
+   */
   void closeTheDoor() throws IOException {
     Files.createFile(folder.resolve("closing"));
   }
 
-  /** Returns when all of them serve. */
+  /**
+   * Starts the applications and waits until all are running.
+   */
   void open(List<Class<?>> applications) throws IOException, InterruptedException {
     List<Program> programs = new ArrayList<>();
     for (Class<?> application : applications) {
@@ -96,7 +104,9 @@ final class Stage implements AutoCloseable {
     return program;
   }
 
-  /** SIGKILL. */
+  /**
+   * Kills an application with SIGKILL.
+   */
   synchronized void kill(Class<?> application) {
     Objects.requireNonNull(running.remove(application)).kill();
   }

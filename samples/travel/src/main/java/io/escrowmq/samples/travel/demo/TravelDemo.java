@@ -119,7 +119,9 @@ public final class TravelDemo implements Command.Run {
         next);
   }
 
-  /** For a while, because a last customer may be just booking. */
+  /**
+   * Waits until no trip is in progress for several consecutive polls, because a last booking may just be starting.
+   */
   private static void awaitQuiet(Books books) throws InterruptedException {
     AtomicInteger quietLooks = new AtomicInteger();
     Waiting.await(

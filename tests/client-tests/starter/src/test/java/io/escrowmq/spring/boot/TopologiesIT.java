@@ -168,7 +168,7 @@ class TopologiesIT {
             assertThat(new SetupFailureAnalyzer().analyze(context.getStartupFailure()))
                 .satisfies(analysis -> {
                   assertThat(analysis.getDescription())
-                      .contains("refuses the topology refused", "Use a topic of your own");
+                      .contains("refuses the topology refused", "Use an application topic");
                   assertThat(analysis.getAction()).contains("escrowmq.streams.enabled=false");
                 }));
     await()

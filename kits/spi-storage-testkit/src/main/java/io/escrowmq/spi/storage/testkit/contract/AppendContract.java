@@ -20,7 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Appends: dense offsets in receipt order, exact bytes, positions, store times. */
+/**
+ * Verifies appends: gapless offsets in receipt order, exact bytes, positions and store times.
+ */
 public abstract class AppendContract extends StorageContract {
 
   @Test

@@ -22,7 +22,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A batch is all or nothing, and its changes see the ones before them. */
+/**
+ * Verifies that a batch is atomic and that each of its changes sees the preceding ones.
+ */
 public abstract class AtomicityContract extends StorageContract {
 
   @Test
@@ -47,7 +49,9 @@ public abstract class AtomicityContract extends StorageContract {
     assertThat(valueOf("gone")).isEmpty();
   }
 
-  /** Who has seen the batch in one queue finds it in all others. */
+  /**
+   * A reader that has seen the batch in one queue also sees it in all other queues.
+   */
   @Test
   void nobodySeesAPartOfABatch() {
     List<QueueId> queues = IntStream.range(0, 16).mapToObj(i -> new QueueId("wide", i)).toList();
@@ -218,7 +222,9 @@ public abstract class AtomicityContract extends StorageContract {
     return storage().tables().get(TABLE, Bytes.utf8(key)).map(row -> row.value().asUtf8());
   }
 
-  /** What the store answered before the batch that must not happen. */
+  /**
+   * The state of the store before the batch that must have no effect.
+   */
   private final class Before {
     private final Object holds = holds();
     private final List<TableRow> rows = rows();

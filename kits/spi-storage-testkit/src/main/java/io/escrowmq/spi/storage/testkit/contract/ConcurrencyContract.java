@@ -23,7 +23,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/** Many threads do everything at once; what they were told must fit together afterwards. */
+/**
+ * Runs all operations concurrently on many threads, and verifies that their results are consistent with the final state.
+ */
 public abstract class ConcurrencyContract extends StorageContract {
 
   private static final int THREADS = 6;

@@ -40,8 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Everything of a store can be listed and carried into another one, of this engine or any other,
- * and goes on there as if nothing had happened.
+ * Verifies that all contents of a store can be listed and copied into another store, of the same or a different engine, and that operation continues there unchanged.
  */
 public abstract class CopyContract extends StorageContract {
 
@@ -267,7 +266,7 @@ public abstract class CopyContract extends StorageContract {
 
   @Test
   void restoredMessagesAreAsOldAsTheyWere() {
-    // What is written together may be forgotten together.
+    // Messages that are written together may be deleted together.
     long slackBytes = engine().retentionSlackBytes() + WRITTEN_TOGETHER_BYTES;
     int count = (int) (3 * slackBytes / BODY_BYTES) + 10;
     appendSized(ORDERS, count, BODY_BYTES);
@@ -297,7 +296,9 @@ public abstract class CopyContract extends StorageContract {
     compare(storage(), second().storage());
   }
 
-  /** Another store of the engine. */
+  /**
+   * Returns a second store of the engine under test.
+   */
   private StorageFixture second() {
     if (other == null) {
       other = new StorageFixture(engine(), scratch("second-store")).clock(time());
@@ -311,7 +312,9 @@ public abstract class CopyContract extends StorageContract {
     second().restart();
   }
 
-  /** A bit of everything: trimmed heads, holds of each kind, decisions, rows, a lease. */
+  /**
+   * Writes every kind of content: trimmed queues, holds of each kind, decisions, rows and a lease.
+   */
   private void fill(Storage storage) {
     for (int i = 0; i < 3; i++) {
       time().advanceMs(3);

@@ -39,22 +39,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The program that the crash suite kills: opens a store and writes the plan of each of its threads
- * for as long as it lives, saying on standard output what it is about to write, what was
- * acknowledged, and what a reader saw. It ends by itself when its parent is gone.
- *
- * <p>With a {@link #PAUSE} file it expects its disk to run full: what is refused for that is tried
- * again, and a thread whose batch fails begins no other. Nothing expires, which a full disk would
- * make happen early. Once the file is there, every thread says when all that it began was answered.
+ * The program that the crash suite kills. It opens a store and writes the planned batches of each of its threads until it is killed. On standard output it reports each attempted batch, each acknowledgement, and the messages that a reader has seen. It exits when its parent process has ended. <p>With a {@link #PAUSE} file, the program expects its disk to become full: batches rejected for that reason are retried, and a thread whose batch fails otherwise starts no further batch. Retention is not run, because a full disk would cause early deletion. Once the file exists, each thread reports when all of its batches have completed.
  */
 record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Path> pause) {
-  /** Environment variable with the name of a file that ends all writing. */
+  /**
+   * The environment variable that names a file whose existence stops all writing.
+   */
   static final String PAUSE = "ESCROWMQ_PAUSE";
 
   private static final ReadLimits ONE = new ReadLimits(1, 1);
   private static final long WHILE_FULL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** One writer: what it may begin, and whether it may go on. */
+  /**
+   * The state of one writer thread: its permits for in-flight batches, and whether it may continue.
+   */
   private static final class Writer {
     private final int thread;
     private final Semaphore room = new Semaphore(CrashPlan.IN_FLIGHT);
@@ -67,8 +65,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
   }
 
   /**
-   * Arguments: provider, directory, durability, weakest, seed, round, ids. Standard input: system
-   * properties, then the engine's options.
+   * Runs the child. The arguments are the provider, the directory, the durability, the durability of reschedule-only batches, the seed, the round and the file of inherited ids. Standard input carries the system properties, followed by the engine options.
    */
   public static void main(String[] arguments) throws IOException {
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);
@@ -106,7 +103,9 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     return values;
   }
 
-  /** The ids of earlier rounds that belong to one thread. */
+  /**
+   * Returns the ids from earlier rounds that are assigned to the given thread.
+   */
   static List<HoldId> share(List<HoldId> inherited, int thread, int threads) {
     return inherited.stream().filter(id -> Math.floorMod(id.low(), threads) == thread).toList();
   }
@@ -137,7 +136,9 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     out.println(CrashReport.answered(writer.thread, writer.failed));
   }
 
-  /** The plan decides what it takes for acknowledged, so it must not run ahead. */
+  /**
+   * Waits while batches are rejected for a full disk. The plan decides holds that it assumes to be acknowledged, so it must not run ahead.
+   */
   private void awaitRoom(Writer writer) {
     while (writer.refused.get() > 0 && !isPaused()) {
       LockSupport.parkNanos(WHILE_FULL_NANOS);
@@ -215,7 +216,9 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     }
   }
 
-  /** Beside the store, whose files it shares: it may be killed in the middle of that. */
+  /**
+   * Writes a snapshot next to the store. The snapshot shares files with the store, and the process may be killed while writing it.
+   */
   private void takeSnapshot() {
     if (storage.snapshots().orElse(null) instanceof Snapshots.OfFiles files) {
       Path copy = directory.resolveSibling(directory.getFileName() + "-snapshot");
@@ -223,7 +226,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
         StoreImage.deleteTree(copy);
         Set<Path> _ = files.write(copy);
       } catch (IOException e) {
-        throw new UncheckedIOException("no snapshot in " + copy, e);
+        throw new UncheckedIOException("cannot write a snapshot to " + copy, e);
       }
     }
   }
@@ -250,7 +253,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
         .start(() -> {
           try {
             while (System.in.read() >= 0) {
-              // The parent writes nothing more; its end closes the pipe.
+              // The parent writes nothing more. The pipe is closed when the parent exits.
             }
           } catch (IOException e) {
             System.err.println("the pipe from the parent broke: " + e);

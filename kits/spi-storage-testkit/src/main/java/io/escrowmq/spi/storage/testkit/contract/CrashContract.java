@@ -24,12 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A child JVM writes, is killed with SIGKILL at a random moment (sometimes while it recovers), and
- * the store is opened and compared with what the child had said: nothing acknowledged is lost or
- * moved, nothing undecided is visible, no decision is reversed, every batch happened whole or not
- * at all, and whatever a reader saw is still there. {@code escrowmq.crash.rounds} kills on one
- * directory, 8 by default; {@code escrowmq.seed} repeats the batches, though not the moment of the
- * kill.
+ * Verifies recovery from process crashes. A child JVM writes and is killed with SIGKILL at a random moment, sometimes during recovery. The store is then opened and compared with the child's report: no acknowledged write is lost or moved, no undecided message is visible, no decision is reversed, every batch is atomic, and every message that a reader has seen is still present. {@code escrowmq.crash.rounds} sets the number of kills on one directory (8 by default). {@code escrowmq.seed} reproduces the batches, but not the moment of the kill.
  */
 @Tag("child-process")
 public abstract class CrashContract extends StorageContract {
@@ -45,7 +40,9 @@ public abstract class CrashContract extends StorageContract {
     kill(Durability.DURABLE, ROUNDS);
   }
 
-  /** Where the operating system lives on, what was only written to it is not lost. */
+  /**
+   * Data that was only written to the operating system is not lost as long as the operating system keeps running.
+   */
   @Test
   void whatWasOnlyWrittenSurvivesKills() throws IOException {
     kill(Durability.WRITTEN, (ROUNDS + 4) / 5);
@@ -104,7 +101,9 @@ public abstract class CrashContract extends StorageContract {
     assertThat(CrashLedger.goOn(storage, "after-the-crash")).isEqualTo(task.round());
   }
 
-  /** A store as a {@link CrashChild} had it, with a clock that is not behind its. */
+  /**
+   * Returns a fixture with the settings of a {@link CrashChild} and a clock that is not behind the child's clock.
+   */
   static StorageFixture fixture(EngineUnderTest engine, Path directory, Durability durability) {
     StorageFixture fixture =
         new StorageFixture(engine, directory)
@@ -116,7 +115,9 @@ public abstract class CrashContract extends StorageContract {
     return fixture;
   }
 
-  /** An engine that is opened with some other options. */
+  /**
+   * An engine that is opened with modified options.
+   */
   record Reconfigured(EngineUnderTest engine, Consumer<Map<String, String>> change)
       implements EngineUnderTest {
 

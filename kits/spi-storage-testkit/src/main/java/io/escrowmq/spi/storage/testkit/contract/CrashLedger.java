@@ -26,11 +26,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must be in a store that was killed: facts from acknowledgements, and what earlier recoveries
- * showed. Compared with the store after each kill.
- *
- * <p>Where acknowledged batches may be lost, they are counted, and the rest must be as if the later
- * ones had never been written: no batch of a thread is there without those that it wrote earlier.
+ * The expected contents of a store after a kill, derived from acknowledgements and from earlier recoveries. It is compared with the store after each kill. <p>If acknowledged batches may be lost, the losses are counted, and the store must hold a prefix of each thread's batches: no batch is present without the earlier batches of the same thread.
  */
 final class CrashLedger {
 
@@ -43,7 +39,9 @@ final class CrashLedger {
   private final boolean lossAllowed;
   private int lost;
 
-  /** Nothing may be lost. */
+  /**
+   * Creates a ledger that allows no loss.
+   */
   CrashLedger() {
     this(false);
   }
@@ -54,7 +52,9 @@ final class CrashLedger {
 
   record Place(QueueId queue, long offset, long position) {}
 
-  /** Ids that are held, for the next round. */
+  /**
+   * Returns the ids that are still held, for the next round.
+   */
   List<HoldId> heldIds() {
     return held.keySet().stream().sorted().toList();
   }
@@ -63,12 +63,16 @@ final class CrashLedger {
     return visible.size();
   }
 
-  /** Acknowledged batches that were not there. */
+  /**
+   * Returns the number of acknowledged batches that were missing.
+   */
   int lostBatches() {
     return lost;
   }
 
-  /** Checks the store after a round, and learns which unacknowledged batches made it. */
+  /**
+   * Checks the store after a round, and records which unacknowledged batches were stored.
+   */
   void check(Storage storage, CrashReport report, int threads, IntFunction<CrashPlan> plans) {
     Map<String, Place> found = readEverything(storage);
     for (int thread = 0; thread < threads; thread++) {
@@ -84,7 +88,7 @@ final class CrashLedger {
           lost++;
         } else if (fate == Fate.KEPT && index > firstLost) {
           throw new AssertionError(
-              "%s is there, but its batch %s is lost: a hole, not a shorter log"
+              ("%s is present, but the earlier batch %s is lost: the log has a gap instead" + " of a truncated tail")
                   .formatted(what, firstLost));
         }
       }
@@ -116,7 +120,9 @@ final class CrashLedger {
         .isEmpty();
   }
 
-  /** Every message of every queue, dense, none twice. */
+  /**
+   * Reads all messages of all queues, and verifies that there are no gaps and no duplicates.
+   */
   private static Map<String, Place> readEverything(Storage storage) {
     Map<String, Place> found = new HashMap<>();
     for (QueueId queue : CrashPlan.QUEUES) {
@@ -129,14 +135,22 @@ final class CrashLedger {
     return found;
   }
 
-  /** What became of a batch. */
+  /**
+   * The state of a batch after recovery.
+   */
   private enum Fate {
     KEPT,
-    /** Not there, and never acknowledged. */
+    /**
+     * Missing, and never acknowledged.
+     */
     ABSENT,
-    /** Not there although it was acknowledged. */
+    /**
+     * Missing although it was acknowledged.
+     */
     LOST,
-    /** Leaves no evidence of its own. */
+    /**
+     * The batch has no effect that shows whether it was applied.
+     */
     UNKNOWN
   }
 
@@ -166,7 +180,9 @@ final class CrashLedger {
     return evidence.isEmpty() ? Fate.UNKNOWN : Fate.KEPT;
   }
 
-  /** Whether a mutation that leaves a trace of its own has left it. */
+  /**
+   * Returns whether the effect of the mutation is present, or empty if the mutation has no effect that identifies it.
+   */
   private Optional<Boolean> evidenceOf(
       Mutation mutation, Storage storage, Map<String, Place> found) {
     return switch (mutation) {
@@ -196,7 +212,7 @@ final class CrashLedger {
       case Mutation.Reschedule change -> learnReschedule(change, outcome, storage);
       case Mutation.Put put -> rows.add(put.key());
       default -> {
-        // Preconditions leave nothing behind.
+        // Preconditions do not change the store.
       }
     }
   }
@@ -219,7 +235,7 @@ final class CrashLedger {
         learnVisible("h" + id, outcome, found);
       }
     } else if (outcome != null && !lossAllowed) {
-      assertThat(outcome).as("answer to a late decider about %s", id).isEqualTo(lateAnswer(id));
+      assertThat(outcome).as("outcome of a late decision about %s", id).isEqualTo(lateAnswer(id));
     }
   }
 
@@ -231,7 +247,9 @@ final class CrashLedger {
     return new Outcome(Outcome.Result.ALREADY_RELEASED, place.offset(), place.position());
   }
 
-  /** An unacknowledged reschedule may have happened or not: the store says which. */
+  /**
+   * An unacknowledged reschedule may or may not have been applied, so the result is read from the store.
+   */
   private void learnReschedule(
       Mutation.Reschedule change, @Nullable Outcome outcome, Storage storage) {
     boolean happened =
@@ -285,7 +303,9 @@ final class CrashLedger {
     return storage.escrow().status(id).state();
   }
 
-  /** A sound store goes on: appends a message behind the last one of its queue, and says where. */
+  /**
+   * Verifies that the store accepts writes: appends a message at the end of its queue, and returns the offset.
+   */
   static long goOn(Storage storage, String topic) {
     QueueId queue = new QueueId(topic, 0);
     Mutation append = StorageContract.appendOf(queue, "goes on");

@@ -18,14 +18,13 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * The batches that one thread of the crash test writes: the child JVM writes them, the parent
- * repeats the plan from the same seed to know what they were. Every append, hold and row carries a
- * marker of its own, so that each leaves evidence. Only holds that are certainly acknowledged are
- * decided, and each by one batch. Not thread-safe.
+ * Generates the batches that one thread of the crash test writes. The child JVM writes them, and the parent regenerates them from the same seed. Every append, hold and row carries a unique marker, so that its effect can be identified. Only holds that are known to be acknowledged are decided, each by one batch. Not thread-safe.
  */
 final class CrashPlan {
 
-  /** Most batches that a thread has in flight. */
+  /**
+   * The maximum number of batches that a thread has in flight.
+   */
   static final int IN_FLIGHT = 8;
 
   static final String TABLE = "crash";
@@ -48,10 +47,9 @@ final class CrashPlan {
   private int serial;
 
   /**
-   * A plan from its beginning.
-   *
-   * @param inherited ids held by earlier rounds that this thread may decide
-   * @param weakest durability of batches that only reschedule
+   * Creates a plan that starts at its first batch.
+   * @param inherited the ids held by earlier rounds that this thread may decide
+   * @param weakest the durability of batches that only reschedule
    */
   CrashPlan(long seed, int round, int thread, List<HoldId> inherited, Durability weakest) {
     this.weakest = weakest;
@@ -82,7 +80,9 @@ final class CrashPlan {
     return SampleMessages.message(queueOf(id), "h" + id + "|" + "-".repeat(padding * padding / 4));
   }
 
-  /** What identifies a message: its body up to the padding. */
+  /**
+   * Returns the marker that identifies a message: its body up to the padding.
+   */
   static String markerOf(Message message) {
     String text = SampleMessages.textOf(message);
     return text.substring(0, text.indexOf('|'));

@@ -16,15 +16,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What a child JVM said before it was killed, one line each. A line counts only with its final dot:
- * the kill may cut the last one.
+ * The output of a child JVM before it was killed, one event per line. A line is valid only with its final dot, because the kill may truncate the last line.
  */
 final class CrashReport {
 
   static final String OPENING = "OPENING .";
   static final String READY = "READY .";
 
-  /** How an acknowledgement begins. */
+  /**
+   * The prefix of an acknowledgement line.
+   */
   static final String ACKNOWLEDGED = "A ";
 
   private static final String ATTEMPT = "T ";
@@ -40,12 +41,13 @@ final class CrashReport {
   /** The n-th batch of a thread. */
   record BatchNumber(int thread, int index) {}
 
-  /** A message that a reader saw. */
+  /**
+   * A message that a reader has seen.
+   */
   record View(QueueId queue, long offset, String marker) {}
 
   /**
-   * Reads what a child said; after the first {@code said} bytes, when its end came, only attempts
-   * count.
+   * Reads the output of a child. After the first {@code said} bytes, which were written before the crash, only attempts are taken into account.
    */
   static CrashReport read(Path output, long said) throws IOException {
     byte[] all = Files.readAllBytes(output);
@@ -76,7 +78,9 @@ final class CrashReport {
     return "V " + queue + " " + offset + " " + marker + END;
   }
 
-  /** All batches of a thread were answered, and it begins no more. */
+  /**
+   * Returns the line that reports that all batches of a thread have completed and that the thread starts no more.
+   */
   static String answered(int thread, boolean failed) {
     return ANSWERED + thread + " " + failed + END;
   }
@@ -85,7 +89,9 @@ final class CrashReport {
     return "E " + problem.toString().replace('\n', ' ') + END;
   }
 
-  /** Takes one line of the child's output. */
+  /**
+   * Parses one line of the child's output.
+   */
   void add(String line) {
     if (!line.endsWith(END) || line.equals(OPENING) || line.equals(READY)) {
       return;
@@ -106,12 +112,16 @@ final class CrashReport {
     }
   }
 
-  /** Number of batches that the thread began to write. */
+  /**
+   * Returns the number of batches that the thread has started to write.
+   */
   int attempts(int thread) {
     return attempted.getOrDefault(thread, -1) + 1;
   }
 
-  /** What the receipt of a batch said, if it arrived. */
+  /**
+   * Returns the outcomes of a batch, if its receipt arrived.
+   */
   Optional<List<Outcome>> receipt(int thread, int index) {
     return Optional.ofNullable(acknowledged.get(new BatchNumber(thread, index)));
   }
@@ -124,12 +134,16 @@ final class CrashReport {
     return views;
   }
 
-  /** Threads that had an answer to everything when they stopped, and whether a batch failed. */
+  /**
+   * Returns the threads whose batches had all completed when they stopped, and for each whether a batch failed.
+   */
   Map<Integer, Boolean> answered() {
     return answered;
   }
 
-  /** Lines that the child should never have had to write. */
+  /**
+   * Returns the error lines and any other unexpected lines of the child's output.
+   */
   List<String> complaints() {
     return complaints;
   }

@@ -17,23 +17,22 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /**
- * One life of a {@link CrashChild}: started, listened to, killed with SIGKILL. The child speaks
- * into a file: what it wrote there outlives it, while a pipe is closed by whoever destroys the
- * process.
+ * One run of a {@link CrashChild}: starts the process, reads its output, and kills it with SIGKILL. The child writes its output to a file, which outlives the process, whereas a pipe is closed when the process is destroyed.
  */
 record CrashRun(Process process, Path output, Path errors) {
 
-  /** Threads that write in a child. */
+  /**
+   * The number of writer threads in a child.
+   */
   static final int THREADS = 3;
 
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /**
-   * What the child is to do.
-   *
-   * @param durability what its receipts mean
-   * @param weakest the same for batches that only reschedule
-   * @param environment set for the child, for example {@code LD_PRELOAD}
+   * The parameters of a child.
+   * @param durability the durability that its receipts confirm
+   * @param weakest the durability of batches that only reschedule
+   * @param environment environment variables for the child, for example {@code LD_PRELOAD}
    */
   record Task(
       EngineUnderTest engine,
@@ -46,14 +45,18 @@ record CrashRun(Process process, Path output, Path errors) {
       int round,
       List<HoldId> inherited) {
 
-    /** What one of its threads writes. */
+    /**
+     * Returns the batches that the given thread writes.
+     */
     CrashPlan plan(int thread) {
       List<HoldId> own = CrashChild.share(inherited, thread, THREADS);
       return new CrashPlan(seed, round, thread, own, weakest);
     }
   }
 
-  /** Starts a child JVM with the class path of this one. */
+  /**
+   * Starts a child JVM with the class path of this JVM.
+   */
   static CrashRun start(Task task) throws IOException {
     Path ids = task.scratch().resolve("inherited-ids");
     Files.write(ids, task.inherited().stream().map(HoldId::toString).toList());
@@ -77,8 +80,8 @@ record CrashRun(Process process, Path output, Path errors) {
         new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(errors.toFile());
     child.environment().putAll(task.environment());
     Process process = child.start();
-    // Both may have passwords, and every account of the machine can see a command line. The pipe
-    // stays open: by its end the child knows that this JVM is gone.
+    // Both maps may contain passwords, and every account on the machine can see a command line. The
+    // pipe stays open, so that the child can detect the exit of this JVM.
     DataOutputStream pipe = new DataOutputStream(process.getOutputStream());
     tell(pipe, securityOfThisJvm());
     tell(pipe, options);
@@ -94,32 +97,40 @@ record CrashRun(Process process, Path output, Path errors) {
     }
   }
 
-  /** System properties by which an engine reaches a database with TLS or Kerberos. */
+  /**
+   * Returns the system properties that an engine needs to connect to a database with TLS or Kerberos.
+   */
   private static Map<String, String> securityOfThisJvm() {
     return System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.matches("(javax\\.net\\.ssl|(java|javax|sun)\\.security)\\..*"))
         .collect(Collectors.toMap(name -> name, System::getProperty));
   }
 
-  /** Kills the child this long after it began to open its store, ready or not. */
+  /**
+   * Kills the child the given time after it started to open its store, whether or not it is ready.
+   */
   CrashReport killAfterOpening(long ms) {
     return end(CrashReport.OPENING, ms, this::kill);
   }
 
   /**
-   * Kills the child this long after it was ready, or later, on a slow machine: something happened.
+   * Kills the child the given time after it became ready, but not before its first acknowledgement, which may come later on a slow machine.
    */
   CrashReport killAfterReady(long ms) {
     return end(CrashReport.ACKNOWLEDGED, ms, this::kill);
   }
 
-  /** What happens around a child that works, until it is killed. */
+  /**
+   * The actions of a test while the child is running, before it is killed.
+   */
   @FunctionalInterface
   interface Life {
     void live(CrashRun child) throws IOException, InterruptedException;
   }
 
-  /** Kills the child at the end of a life that begins when it is ready. */
+  /**
+   * Runs the scenario once the child is ready, and then kills the child.
+   */
   CrashReport killAfter(Life life) {
     return end(
         CrashReport.ACKNOWLEDGED,
@@ -130,14 +141,18 @@ record CrashRun(Process process, Path output, Path errors) {
         });
   }
 
-  /** Lets the child go on for a while. */
+  /**
+   * Lets the child run for the given time. Fails if the child exits.
+   */
   void rest(long ms) throws InterruptedException {
     if (process.waitFor(ms, TimeUnit.MILLISECONDS)) {
-      throw new AssertionError("the child JVM ended by itself, exit code " + process.exitValue());
+      throw new AssertionError("the child JVM exited unexpectedly with exit code " + process.exitValue());
     }
   }
 
-  /** Returns when all threads of the child said that everything was answered. */
+  /**
+   * Waits until all threads of the child have reported that their batches have completed.
+   */
   void awaitAnswers(Duration patience) {
     Awaitility.await("every batch is answered")
         .atMost(patience)
@@ -152,9 +167,7 @@ record CrashRun(Process process, Path output, Path errors) {
   }
 
   /**
-   * Cuts the power this long after the child began to open its store or, if it is to work, after it
-   * was ready. What it says after the cut is no acknowledgement any more, but it may have begun to
-   * write.
+   * Cuts the power the given time after the child started to open its store or, unless {@code whileOpening} is set, after it became ready. Acknowledgements that the child reports after the cut are ignored, but its attempts still count.
    */
   CrashReport cutPower(PoweredDisk disk, boolean whileOpening, long ms) {
     return end(
@@ -168,7 +181,9 @@ record CrashRun(Process process, Path output, Path errors) {
         });
   }
 
-  /** How a child ends; answers how many bytes it had said by then. */
+  /**
+   * Terminates a child, and returns the number of bytes that the child had written to its output by then.
+   */
   private interface End {
     long come() throws IOException, InterruptedException;
   }
@@ -183,8 +198,7 @@ record CrashRun(Process process, Path output, Path errors) {
       CrashReport report = CrashReport.read(output, end.come());
       if (ended || !report.complaints().isEmpty()) {
         throw new AssertionError(
-            ("the child JVM did not live until its end was made: exit code %s, complaints %s,"
-                    + " standard error:\n%s")
+            ("the child JVM failed before it was killed: exit code %s, errors %s, standard" + " error:\n%s")
                 .formatted(process.exitValue(), report.complaints(), Files.readString(errors)));
       }
       return report;
@@ -192,7 +206,7 @@ record CrashRun(Process process, Path output, Path errors) {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted while the child JVM ran", e);
     } catch (IOException e) {
-      throw new AssertionError("cannot read what the child JVM said", e);
+      throw new AssertionError("cannot read the output of the child JVM", e);
     } finally {
       process.destroyForcibly();
     }
@@ -205,14 +219,18 @@ record CrashRun(Process process, Path output, Path errors) {
         .until(() -> !process.isAlive() || hasSaid(beginning));
   }
 
-  /** The words we wait for come early in a file that grows long. */
+  /**
+   * Streams the file, because the expected line comes early and the file grows large.
+   */
   private boolean hasSaid(String beginning) throws IOException {
     try (var lines = Files.lines(output)) {
       return lines.anyMatch(line -> line.startsWith(beginning));
     }
   }
 
-  /** Access flags that engines need, but no agents and no heap sizes. */
+  /**
+   * Returns the access flags that engines need, without agents and heap sizes.
+   */
   private static List<String> flagsOfThisJvm() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> flag.startsWith("--"))

@@ -26,9 +26,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /**
- * An engine whose files are on a {@link FaultyDisk}: it loses power, its syncs and writes fail, it
- * runs full. What was acknowledged as durable is there afterwards, and nothing is acknowledged that
- * the disk did not take. {@code escrowmq.disk.rounds} power cuts, 6 by default.
+ * Verifies an engine on a {@link FaultyDisk} that loses power, fails syncs and writes, and becomes full. Every write that was acknowledged as durable must be present afterwards, and no write that the disk rejected may be acknowledged. {@code escrowmq.disk.rounds} sets the number of power cuts (6 by default).
  */
 public abstract class DiskFaultContract extends StorageContract {
 
@@ -172,7 +170,9 @@ public abstract class DiskFaultContract extends StorageContract {
     }
   }
 
-  /** Others may have changed what it would answer. */
+  /**
+   * Verifies that the store rejects reads, because another member may have changed the data.
+   */
   private static void answersNothing(Storage storage, String what) {
     Awaitility.await(what)
         .atMost(Duration.ofSeconds(60))

@@ -3,10 +3,12 @@ package io.escrowmq.spi.storage.testkit.contract;
 import io.escrowmq.spi.storage.testkit.EngineUnderTest;
 
 /**
- * Suites about one engine: they are nested classes of a subclass, and have the engine from here.
+ * The base class for the suites of one engine. The suites are nested classes of a subclass, and obtain the engine from this class.
  */
 public abstract class EngineSuites {
 
-  /** The engine that has to pass. Called for every test. */
+  /**
+   * Returns the engine under test. Called for every test.
+   */
   protected abstract EngineUnderTest engine();
 }

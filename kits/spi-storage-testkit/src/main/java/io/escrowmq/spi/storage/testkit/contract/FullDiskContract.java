@@ -19,15 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A child JVM writes to a store on a {@link SmallDisk} that runs full at a random moment, and often
- * has room again a little later; then the child is killed. Every batch it began is answered in
- * time, also by a store that cannot go on; the store opens again, on a disk with room, with
- * everything acknowledged; and while the disk is full it opens or says what is missing, but is
- * never called damaged. Half of the stores have the engine's usual limits, the others run into the
- * device's own "no space left".
- *
- * <p>For engines with files: no part of {@link WholeContract}. {@code escrowmq.full.rounds} rounds,
- * 3 by default; {@code escrowmq.seed} repeats the batches, though not the moments.
+ * Verifies an engine on a full disk. A child JVM writes to a store on a {@link SmallDisk} that becomes full at a random moment and often has free space again shortly afterwards; then the child is killed. Every batch that the child started must complete in time, even if the store cannot continue. Once the disk has free space, the store must open with all acknowledged data. While the disk is full, the store must either open or report what is missing, but must never report corruption. Half of the stores use the engine's default disk limits, and the others run into the device's own "no space left" error. <p>This suite is for engines with files and is not part of {@link WholeContract}. {@code escrowmq.full.rounds} sets the number of rounds (3 by default). {@code escrowmq.seed} reproduces the batches, but not the timing.
  */
 public abstract class FullDiskContract {
 
@@ -36,7 +28,9 @@ public abstract class FullDiskContract {
   private static final int ROUNDS_PER_STORE = 5;
   private static final int LONGEST_REST_MS = 1_200;
 
-  /** How long official clients wait by default, and some more for a machine that does much else. */
+  /**
+   * The default timeout of the official clients, plus a margin for a busy machine.
+   */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   @TempDir Path scratch;
@@ -144,7 +138,9 @@ public abstract class FullDiskContract {
     }
   }
 
-  /** It may refuse, but must not take want of room for damage. */
+  /**
+   * Opening may fail, but the engine must not mistake a lack of space for corruption.
+   */
   private void openWhileFull(Place place) {
     try (StorageFixture fixture = fixture(place)) {
       fixture.open();
@@ -158,7 +154,9 @@ public abstract class FullDiskContract {
     return CrashContract.fixture(place.engine(), place.store(), Durability.DURABLE);
   }
 
-  /** A store on its disk, and what must be in it. */
+  /**
+   * A store on its disk, with its expected contents.
+   */
   private record Place(SmallDisk disk, EngineUnderTest engine, CrashLedger ledger, long seed) {
     Path store() {
       return disk.root().resolve("store");

@@ -21,7 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Maintenance, health, and the life cycle from open to closed. */
+/**
+ * Verifies maintenance, health, and the lifecycle from open to closed.
+ */
 public abstract class HealthContract extends StorageContract {
 
   @Test

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Hold, release, discard: exactly one decision per id, remembered, and nothing visible before it.
+ * Verifies hold, release and discard: each id has exactly one decision, the decision is retained, and a message is not visible before its release.
  */
 public abstract class HoldContract extends StorageContract {
 
@@ -67,7 +67,9 @@ public abstract class HoldContract extends StorageContract {
                 HoldStatus.State.RELEASED, 1, outcome.position(), receipt.storeTimeMs()));
   }
 
-  /** Engines write many rows in other ways than few. */
+  /**
+   * Engines may write large batches differently from small ones.
+   */
   @Test
   void hundredsInABatchAreAsOne() {
     int many = 300;
@@ -152,7 +154,9 @@ public abstract class HoldContract extends StorageContract {
     assertThat(storage().escrow().counts()).isEmpty();
   }
 
-  /** How a message with a key is stored: whoever sends it again hears where the first one is. */
+  /**
+   * This is how a message with a key is stored: a repeated send returns the location of the first message.
+   */
   @Test
   void whatIsHeldAndReleasedInOneBatchIsThereOnceHoweverOftenItComes() {
     List<CompletionStage<WriteReceipt>> tries =

@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Finding holds: by wake-up time, by id, in pages, and how many there are. */
+/**
+ * Verifies queries for holds: by wake-up time, by id, in pages, and counts.
+ */
 public abstract class HoldOrderContract extends StorageContract {
 
   @Test
@@ -78,7 +80,9 @@ public abstract class HoldOrderContract extends StorageContract {
             Bytes.EMPTY));
   }
 
-  /** The parked ones, looked through in steps. */
+  /**
+   * Returns the parked holds with the given key, scanning in steps.
+   */
   private List<HoldId> withKey(String key, Optional<HoldId> after, int look) {
     List<HoldId> found = new ArrayList<>();
     Optional<HoldId> at = after;

@@ -21,7 +21,9 @@ import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Look-ups by key and unique id: complete, newest first, in pages, visible messages only. */
+/**
+ * Verifies lookups by key and by unique id: results are complete, newest first, paged, and contain only visible messages.
+ */
 public abstract class IndexContract extends StorageContract {
 
   private static final QueueId OTHER_TOPIC = new QueueId("orders-2", 0);
@@ -53,7 +55,9 @@ public abstract class IndexContract extends StorageContract {
     assertThat(storage().log().at(outcome.position())).contains(found);
   }
 
-  /** So the broker finds out whether a message that is sent again was stored. */
+  /**
+   * The broker relies on this to determine whether a resent message was already stored.
+   */
   @Test
   void aWriteThatChangesNothingIsAnsweredWhenEarlierOnesCanBeFound() {
     for (int i = 0; i < 20; i++) {
@@ -184,7 +188,9 @@ public abstract class IndexContract extends StorageContract {
     assertThat(find("orders", Field.UNIQUE_ID, "u1234")).containsExactly("m1234");
   }
 
-  /** Those of a batch count up, and an engine may keep less than a row for each. */
+  /**
+   * The unique ids of a batch are consecutive, and an engine may store less than one index row per id.
+   */
   @Test
   void everyIdOfABatchFindsItsMessageAlsoAfterARestart() {
     List<Mutation> batch = new ArrayList<>();

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /**
- * What is over a limit is refused whole, with a typed error; what is within every limit is taken.
+ * Verifies that a batch that exceeds a limit is rejected as a whole with a typed error, and that a batch within all limits is accepted.
  */
 public abstract class LimitsContract extends StorageContract {
 
@@ -146,7 +146,9 @@ public abstract class LimitsContract extends StorageContract {
     assertThatThrownBy(() -> write(mutations)).isInstanceOf(StorageException.TooLarge.class);
   }
 
-  /** A programming error: thrown at once or through the stage, as the engine likes. */
+  /**
+   * Expects a programming error, which the engine may throw directly or report through the stage.
+   */
   private void assertIllegal(Mutation mutation) {
     assertThatThrownBy(() -> write(mutation))
         .as("%s", mutation)

@@ -13,7 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Listeners hear of every growth once it is readable, until their registration is closed. */
+/**
+ * Verifies that listeners are notified of every append once it is readable, until their registration is closed.
+ */
 public abstract class ListenerContract extends StorageContract {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -16,8 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Very many queues (100 000 unless the system property {@code escrowmq.kit.queues} says otherwise)
- * are ordinary.
+ * Verifies that an engine works normally with a very large number of queues: 100 000, or the value of the system property {@code escrowmq.kit.queues}.
  */
 public abstract class ManyQueuesContract extends StorageContract {
 

@@ -31,8 +31,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Holds two stores side by side. Positions and row versions are the engine's own, so they are
- * translated: the same model value always meets the same engine value, and never two.
+ * Compares the store under test with the model. Positions and row versions are engine-specific, so they are translated: each model value must always correspond to the same engine value, and no two model values to the same one.
  */
 final class ModelComparison {
 
@@ -46,7 +45,9 @@ final class ModelComparison {
   private final Translation positions = new Translation("position");
   private final Translation versions = new Translation("row version");
 
-  /** What both said about the same batch. */
+  /**
+   * Compares the receipts of both stores for the same batch.
+   */
   void compare(WriteReceipt model, WriteReceipt engine) {
     assertThat(engine.applied()).as("applied, %s", engine).isEqualTo(model.applied());
     assertThat(engine.outcomes()).hasSameSizeAs(model.outcomes());
@@ -62,7 +63,9 @@ final class ModelComparison {
     }
   }
 
-  /** Every answer that the two can give. */
+  /**
+   * Compares the results of all read operations.
+   */
   void compareAll(Storage model, Storage engine) {
     for (QueueId queue : RandomBatches.QUEUES) {
       compareQueue(queue, model, engine);
@@ -85,7 +88,9 @@ final class ModelComparison {
     }
   }
 
-  /** What needs no translation. */
+  /**
+   * Compares a result that needs no translation.
+   */
   static void same(String what, Storage model, Storage engine, Function<Storage, Object> answer) {
     assertThat(answer.apply(engine)).as(what).isEqualTo(answer.apply(model));
   }
@@ -197,7 +202,9 @@ final class ModelComparison {
     }
   }
 
-  /** A one-to-one mapping that is learned as values are met. */
+  /**
+   * A one-to-one mapping that is built up as values are encountered.
+   */
   private static final class Translation {
     private final String what;
     private final Map<Long, Long> toEngine = new HashMap<>();
@@ -215,7 +222,7 @@ final class ModelComparison {
       if (mapped != null) {
         return mapped;
       }
-      assertThat(known.add(engine)).as("%s %s stands for two things", what, engine).isTrue();
+      assertThat(known.add(engine)).as("%s %s corresponds to two model values", what, engine).isTrue();
       toEngine.put(model, engine);
       return engine;
     }

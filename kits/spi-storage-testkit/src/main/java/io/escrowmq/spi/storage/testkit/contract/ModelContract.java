@@ -22,9 +22,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random batches against the engine and against {@link InMemoryStorage}; every outcome and every
- * answer must be the same, also after restarts. A failure names the seed and the step; {@code
- * -Descrowmq.seed=} replays it and {@code -Descrowmq.model.steps=} makes the run longer.
+ * Applies random batches to the engine and to {@link InMemoryStorage}. All outcomes and all read results must be equal, also after restarts. A failure reports the seed and the step. {@code -Descrowmq.seed=} replays a run, and {@code -Descrowmq.model.steps=} sets its length.
  */
 public abstract class ModelContract extends StorageContract {
 
@@ -66,7 +64,7 @@ public abstract class ModelContract extends StorageContract {
       case 3 -> takeOver(model);
       case 4 -> storage().maintenance().retain();
       default -> {
-        // Most steps are only writes.
+        // Most steps only write.
       }
     }
     if (step % FULL_COMPARISON_EVERY == 0) {
@@ -89,7 +87,9 @@ public abstract class ModelContract extends StorageContract {
     }
   }
 
-  /** What the batch was about is compared at once. */
+  /**
+   * Immediately compares the queues, holds and tables that the batch affected.
+   */
   private void touched(PlannedBatch batch, Storage model) {
     for (Mutation mutation : batch.mutations()) {
       switch (mutation) {

@@ -8,7 +8,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** The same work on several threads at once. */
+/**
+ * Runs the same task on several threads concurrently.
+ */
 final class ParallelRun {
 
   private ParallelRun() {}
@@ -17,7 +19,9 @@ final class ParallelRun {
     void run(int thread) throws Exception;
   }
 
-  /** Runs the work and waits for all; the first failure is thrown. */
+  /**
+   * Runs the task on all threads and waits for them. Throws the first failure.
+   */
   static void of(int threads, Work work) {
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (int i = 0; i < threads; i++) {

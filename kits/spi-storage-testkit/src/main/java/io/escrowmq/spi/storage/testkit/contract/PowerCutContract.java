@@ -19,17 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A child JVM writes to a store on a {@link PoweredDisk}, the power is cut at a random moment
- * (sometimes while the store opens), the disk is mounted again and the store is compared with what
- * the child had said before the cut. What the engine declares to survive power cuts must not lose
- * an acknowledged batch; what it does not declare must lose some, or the declaration is too modest
- * and this suite too kind; and with all syncs swallowed (libeatmydata) there must be loss, or the
- * suite proves nothing.
- *
- * <p>Needs Linux, root, loop devices, e2fsprogs and libeatmydata, and fails without them: it is no
- * part of {@link WholeContract} and runs when it is asked for ({@code ./mq test --power-cuts}).
- * {@code escrowmq.power.cuts} cuts, 30 by default; {@code escrowmq.seed} repeats the batches,
- * though not the moment of the cut.
+ * Verifies an engine against power loss. A child JVM writes to a store on a {@link PoweredDisk}, and the power is cut at a random moment, sometimes while the store is opening. The disk is then mounted again, and the store is compared with the child's output before the cut. At a durability that the engine declares to survive power cuts, no acknowledged batch may be lost. At any other durability, some batches must be lost; otherwise the declaration is too weak or this suite is too lenient. With all syncs disabled (libeatmydata), data must be lost; otherwise the suite proves nothing. <p>The suite needs Linux, root, loop devices, e2fsprogs and libeatmydata, and fails without them. It is not part of {@link WholeContract} and runs on request ({@code ./mq test --power-cuts}). {@code escrowmq.power.cuts} sets the number of cuts (30 by default). {@code escrowmq.seed} reproduces the batches, but not the moment of the cut.
  */
 @Tag("power-cuts")
 public abstract class PowerCutContract {
@@ -41,10 +31,14 @@ public abstract class PowerCutContract {
 
   @TempDir Path scratch;
 
-  /** The engine; its options must not depend on a directory that is not on the disk. */
+  /**
+   * Returns the engine under test. Its options must not depend on a directory outside the disk.
+   */
   protected abstract EngineUnderTest engine();
 
-  /** The database that the engine needs. */
+  /**
+   * Returns the database that the engine needs.
+   */
   protected Companion companion() {
     return Companion.NONE;
   }
@@ -71,7 +65,9 @@ public abstract class PowerCutContract {
     }
   }
 
-  /** The negative control: the same cuts, and nobody syncs. */
+  /**
+   * The negative control: the same power cuts with all syncs disabled.
+   */
   @Test
   void withoutSyncsThereIsLoss() throws IOException {
     Map<String, String> environment = Map.of("LD_PRELOAD", syncSwallower().toString());
@@ -98,8 +94,7 @@ public abstract class PowerCutContract {
     }
     if (places.isEmpty()) {
       throw new IOException(
-          ("no %s below %s: without it nothing shows that the power cuts are sharp. Install"
-                  + " it, on Debian and Ubuntu with apt-get install libeatmydata1.")
+          ("%s not found under %s: it is needed to verify that the power cuts lose unsynced" + " data. Install it, on Debian and Ubuntu with apt-get install libeatmydata1.")
               .formatted(SYNC_SWALLOWER, LIBRARIES));
     }
     return places.getFirst();

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** The work of {@link PowerCutContract}: one engine at one durability, cut after cut. */
+/**
+ * Performs the power cuts of {@link PowerCutContract} for one engine at one durability.
+ */
 final class PowerCuts implements AutoCloseable {
 
   private static final int CUTS_PER_DISK = 10;
@@ -32,7 +34,9 @@ final class PowerCuts implements AutoCloseable {
   private int cutsWhileOpening;
   private int acknowledged;
 
-  /** What identifies a run: its name, where the notes of its children go, and what it draws. */
+  /**
+   * Identifies a run: its name, the directory for the output of its children, and its random seed.
+   */
   record Run(String name, Path scratch, long seed) {}
 
   PowerCuts(
@@ -49,7 +53,9 @@ final class PowerCuts implements AutoCloseable {
     this.random = new Random(run.seed());
   }
 
-  /** What the engine says about writes at this durability. */
+  /**
+   * Whether the engine declares that writes at this durability survive a power cut.
+   */
   boolean isSurvivalDeclared() throws IOException {
     Place place = freshDisk();
     try (StorageFixture fixture = fixture(place)) {
@@ -57,7 +63,9 @@ final class PowerCuts implements AutoCloseable {
     }
   }
 
-  /** Every acknowledged batch is there after each of the cuts, on stores that live through many. */
+  /**
+   * Verifies that every acknowledged batch is present after each cut. Each store goes through several cuts.
+   */
   void surviveAll(int times) throws IOException {
     Place place = freshDisk();
     CrashLedger ledger = new CrashLedger();
@@ -74,7 +82,7 @@ final class PowerCuts implements AutoCloseable {
   }
 
   /**
-   * Acknowledged batches lost by stores that each see one cut, and that open and go on after it.
+   * Returns the number of acknowledged batches lost by stores that each go through one cut. Each store must open and accept writes afterwards.
    */
   int countLoss(int times) throws IOException {
     int lost = 0;
@@ -91,7 +99,9 @@ final class PowerCuts implements AutoCloseable {
     return lost;
   }
 
-  /** Whether some cut, of at most so many, costs an acknowledged batch or the store. */
+  /**
+   * Whether one of at most the given number of cuts loses an acknowledged batch or corrupts the store.
+   */
   boolean isLossShown(int times) throws IOException {
     for (int round = 0; round < times; round++) {
       CrashLedger ledger = new CrashLedger(true);
@@ -109,7 +119,9 @@ final class PowerCuts implements AutoCloseable {
     return false;
   }
 
-  /** A child writes until the cut; then the store is opened again and compared. */
+  /**
+   * Lets a child write until the cut, and then reopens and checks the store.
+   */
   private Place liveAndCheck(Place place, int round, CrashLedger ledger) throws IOException {
     Path notes = Files.createDirectories(run.scratch().resolve("notes"));
     CrashRun.Task task =
@@ -161,7 +173,7 @@ final class PowerCuts implements AutoCloseable {
       fresh.reformat();
     }
     Place place = boot(fresh);
-    // What was there before the load began is not what is tested.
+    // Data written before the load starts is not under test.
     SystemCalls.syncFileSystem(fresh.root());
     return place;
   }
@@ -181,7 +193,9 @@ final class PowerCuts implements AutoCloseable {
         run.seed());
   }
 
-  /** The JVM is being ended in the middle of a test. */
+  /**
+   * Called if the JVM shuts down in the middle of a test.
+   */
   private void killAll() {
     companion.kill();
     ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
@@ -196,7 +210,9 @@ final class PowerCuts implements AutoCloseable {
     }
   }
 
-  /** The store is lost, or is not what it may be. */
+  /**
+   * Thrown if the store cannot be opened after a cut or has invalid contents.
+   */
   private static final class BrokenAfterCut extends AssertionError {
 
     private static final long serialVersionUID = 1L;
@@ -206,7 +222,9 @@ final class PowerCuts implements AutoCloseable {
     }
   }
 
-  /** A store on a disk, and the engine with the options that lead to its companion. */
+  /**
+   * A store on a disk, and the engine with the options that connect it to its {@link Companion}.
+   */
   private record Place(PoweredDisk disk, EngineUnderTest engine) {
 
     Path store() {

@@ -14,19 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * A file system on a disk whose power can be cut. Needs Linux, root and loop devices.
- *
- * <p>Two file systems in each other: a file in memory ({@code image}) is loop-mounted as the
- * <i>shell</i>; the only file of the shell, {@code volume}, is loop-mounted again, and that is
- * where the store lives. The page cache of {@code volume} is the write cache of the disk: what the
- * inner file system writes stays there until it asks for a flush, which the loop device turns into
- * a sync of {@code volume}; only then it is in the image. A cut shuts the shell down ({@code
- * EXT4_IOC_SHUTDOWN} without a flush): what was not synced is gone, also what a file system
- * believed to have written, and whoever goes on gets errors. Mounting the image again is the
- * reboot.
- *
- * <p>Between two cuts a {@link Writeback} does what real caches do: parts of them reach the disk in
- * any order. Not thread-safe, but {@link #cutPower} and {@link Writeback} may overlap.
+ * A file system on a disk whose power can be cut. Needs Linux, root and loop devices. <p>Two file systems are nested. A file in memory ({@code image}) is loop-mounted as the outer file system, the <i>shell</i>. The only file in the shell, {@code volume}, is loop-mounted again and holds the store. The page cache of {@code volume} acts as the write cache of the disk: data that the inner file system writes stays there until that file system requests a flush, which the loop device turns into a sync of {@code volume}. Only then is the data in the image. A cut shuts the shell down ({@code EXT4_IOC_SHUTDOWN} without a flush): all unsynced data is lost, including data that a file system considered written, and all further access fails. Mounting the image again simulates the reboot. <p>Between two cuts, a {@link Writeback} simulates real caches, parts of which reach the disk in any order. Not thread-safe, but {@link #cutPower} and {@link Writeback} may overlap.
  */
 final class PoweredDisk implements AutoCloseable {
 
@@ -49,9 +37,8 @@ final class PoweredDisk implements AutoCloseable {
   }
 
   /**
-   * A new disk, formatted and switched on.
-   *
-   * @param killUsers ends the processes that use the disk, if this JVM ends before {@link #close}
+   * Creates, formats and mounts a new disk.
+   * @param killUsers kills the processes that use the disk if this JVM exits before {@link #close}
    */
   static PoweredDisk create(Runnable killUsers) throws IOException {
     Path memory = Path.of(System.getProperty("escrowmq.power.directory", "/dev/shm"));
@@ -85,39 +72,48 @@ final class PoweredDisk implements AutoCloseable {
     }
   }
 
-  /** Where the store may live. */
+  /**
+   * Returns the directory in which the store can be placed.
+   */
   Path root() {
     return root;
   }
 
-  /** The cache of the disk. */
+  /**
+   * Returns the file whose page cache acts as the write cache of the disk.
+   */
   Path volume() {
     return shell.resolve("volume");
   }
 
   /**
-   * Cuts the power: what was not synced by now is lost. Everything that uses the file system fails
-   * afterwards, and has to be ended before {@link #restorePower}.
+   * Cuts the power, so that all unsynced data is lost. Every process that uses the file system fails afterwards, and must be terminated before {@link #restorePower}.
    */
   void cutPower() throws IOException {
     SystemCalls.shutDown(shell);
   }
 
-  /** Boots: the image is mounted, and the inner file system replays its journal. */
+  /**
+   * Simulates a reboot: the image is mounted, and the inner file system replays its journal.
+   */
   void restorePower() throws IOException {
     unmount();
     mountShell();
     mountVolume();
   }
 
-  /** An empty file system again. What was on the disk before is still in its unused blocks. */
+  /**
+   * Creates an empty file system again. The previous data remains in the unused blocks.
+   */
   void reformat() throws IOException {
     unmount(root);
     formatVolume();
     mountVolume();
   }
 
-  /** Switches off after a cut or without one, and forgets everything. */
+  /**
+   * Unmounts the disk, whether or not the power was cut, and deletes all of its data.
+   */
   @Override
   public void close() throws IOException {
     unmount();
@@ -127,15 +123,17 @@ final class PoweredDisk implements AutoCloseable {
     Runtime.getRuntime().removeShutdownHook(emergency);
   }
 
-  /** The JVM ends in the middle of a test: no process and no mount stays behind. */
+  /**
+   * Kills the processes and removes the mounts if the JVM shuts down in the middle of a test.
+   */
   private void abandon(Runnable killUsers) {
     try {
       killUsers.run();
-      // Without its image, the test that is still running cannot mount it again.
+      // Without the image, the test that is still running cannot mount it again.
       Files.deleteIfExists(image);
       for (Path mounted : List.of(root, shell)) {
         while (isMounted(mounted) && status("umount", "-l", mounted.toString()) == 0) {
-          // Once more, if the test mounted it at the same time.
+          // Repeats in case the test mounted it concurrently.
         }
       }
       for (Path file : List.of(shell, root, home)) {
@@ -155,7 +153,7 @@ final class PoweredDisk implements AutoCloseable {
     }
     run("mkfs.ext4", "-q", "-F", "-m", "0", "-O", "^has_journal", image.toString());
     mountShell();
-    // Written out with zeros: a sync of the volume then changes nothing but the data.
+    // The volume is filled with zeros in advance, so that a sync of the volume changes only data.
     ByteBuffer zeros = ByteBuffer.allocate(1024 * 1024);
     try (FileChannel file =
         FileChannel.open(volume(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
@@ -184,7 +182,9 @@ final class PoweredDisk implements AutoCloseable {
     unmount(shell);
   }
 
-  /** Whoever was killed may need a moment to be gone. */
+  /**
+   * Retries, because a killed process may take a moment to exit.
+   */
   private static void unmount(Path mounted) {
     Awaitility.await("unmounting " + mounted)
         .atMost(PATIENCE)
@@ -204,7 +204,7 @@ final class PoweredDisk implements AutoCloseable {
           String.join(" ", command)
               + " failed with status "
               + status
-              + "; what it said is above. Power cuts need root, e2fsprogs and free loop devices.");
+              + "; its output is above. Power cuts need root, e2fsprogs and free loop devices.");
     }
   }
 

@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Preconditions are judged inside the write, against the store as it was before the batch. */
+/**
+ * Verifies that preconditions are evaluated within the write, against the state before the batch.
+ */
 public abstract class PreconditionContract extends StorageContract {
 
   @Test

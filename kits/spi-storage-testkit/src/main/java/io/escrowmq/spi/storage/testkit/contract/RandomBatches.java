@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Random batches over a small world, so that their mutations meet often. Not thread-safe. */
+/**
+ * Generates random batches over a small set of queues, ids and rows, so that mutations often collide. Not thread-safe.
+ */
 final class RandomBatches {
 
   static final List<QueueId> QUEUES =
@@ -32,7 +34,9 @@ final class RandomBatches {
           new QueueId("restored", 0),
           new QueueId("restored", 1));
 
-  /** The first queues are written as usual, the others only get what another store had. */
+  /**
+   * The number of leading queues that receive normal writes. The other queues receive only restored messages.
+   */
   private static final int LIVE_QUEUES = 5;
 
   static final List<String> TABLES = List.of("t", "t-2");
@@ -49,7 +53,9 @@ final class RandomBatches {
     this.random = random;
   }
 
-  /** The next batch: mostly small, sometimes with preconditions. */
+  /**
+   * Returns the next batch, which is usually small and sometimes has a precondition.
+   */
   PlannedBatch next() {
     int size = random.nextInt(10) == 0 ? 1 + random.nextInt(40) : 1 + random.nextInt(4);
     List<Mutation> mutations = new ArrayList<>();
@@ -66,7 +72,9 @@ final class RandomBatches {
     return idOf(random.nextInt(IDS));
   }
 
-  /** The n-th id; both halves vary, and the order of the ids is not the order of their numbers. */
+  /**
+   * Returns the n-th id. Both halves vary, and the order of the ids differs from the order of their numbers.
+   */
   static HoldId idOf(int number) {
     return new HoldId(number % 7 - 3, number * 0x9E3779B97F4A7C15L);
   }
@@ -168,16 +176,17 @@ final class RandomBatches {
   }
 
   /**
-   * A batch before it is addressed to one store: row versions and epochs differ between engines, so
-   * preconditions say only whether they name the current one.
+   * A batch that is not yet bound to a store. Row versions and epochs differ between engines, so preconditions only state whether they refer to the current one.
    */
   record PlannedBatch(List<Mutation> mutations) {
 
-    /** Stands for the version or epoch that the store has now. */
+    /**
+     * A placeholder for the current version or epoch of the store.
+     */
     static final long CURRENT = Long.MAX_VALUE;
 
     WriteBatch resolve(Storage storage) {
-      // Half of them with patience: it must make no difference but in time.
+      // Half of the batches are marked as not urgent, which must affect only their latency.
       return new WriteBatch(
           mutations.stream().map(mutation -> resolve(mutation, storage)).toList(),
           Optional.empty(),

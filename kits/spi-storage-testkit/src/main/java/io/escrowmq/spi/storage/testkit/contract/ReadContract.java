@@ -18,8 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Reads of visible messages: boundaries, limits, addresses, life time of the answer, and the first
- * offset stored at or after a time.
+ * Verifies reads of visible messages: bounds, limits, positions, the lifetime of a result, and the first offset stored at or after a given time.
  */
 public abstract class ReadContract extends StorageContract {
 
@@ -245,7 +244,9 @@ public abstract class ReadContract extends StorageContract {
     }
   }
 
-  /** The readers never rest: as long as commits take, they keep the processors busy. */
+  /**
+   * Appends in batches of four, because the readers poll without pause and keep the processors busy for as long as the commits take.
+   */
   private void fillByFours(int count) {
     for (int first = 0; first < count; first += 4) {
       apply(

@@ -32,7 +32,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Everything survives closing and opening again; an engine that is not persistent forgets it all.
+ * Verifies that all data survives closing and reopening the store, and that a non-persistent engine starts empty.
  */
 public abstract class RestartContract extends StorageContract {
 

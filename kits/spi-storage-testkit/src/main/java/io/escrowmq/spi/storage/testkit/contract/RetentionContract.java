@@ -26,7 +26,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/** Retention forgets old visible messages and nothing else. */
+/**
+ * Verifies that retention deletes old visible messages and nothing else.
+ */
 public abstract class RetentionContract extends StorageContract {
 
   private static final Duration MAX_AGE = Duration.ofHours(1);
@@ -285,7 +287,9 @@ public abstract class RetentionContract extends StorageContract {
     }
   }
 
-  /** Readers that have read what the test says. */
+  /**
+   * Readers whose consumed offsets are set by the test.
+   */
   private static final class Readers implements QueueReaders {
     private final Map<QueueId, Long> read = new ConcurrentHashMap<>();
     private final Map<QueueId, QueueBounds> forgotten = new ConcurrentHashMap<>();
@@ -302,7 +306,9 @@ public abstract class RetentionContract extends StorageContract {
     }
   }
 
-  /** Number of messages that certainly exceeds what the engine may keep by its grain. */
+  /**
+   * Returns a number of messages that is certain to exceed the retention slack of the engine.
+   */
   private int enough() {
     return (int) (3 * engine().retentionSlackBytes() / BODY_BYTES) + 10;
   }

@@ -13,12 +13,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A disk that somebody else fills up. Where this process may mount (as root, on Linux) it is a file
- * system of its own in memory. Elsewhere only the next files of embedded databases find no room:
- * {@link FullFiles}. Not thread-safe.
- *
- * @param root where a store may live
- * @param isWhole true if it is a file system of its own
+ * A disk that is filled up from outside the store. If this process may mount (as root, on Linux), the disk is a separate in-memory file system. Otherwise, only the next files of embedded databases run out of space; see {@link FullFiles}. Not thread-safe.
+ * @param root the directory in which a store can be placed
+ * @param isWhole whether the disk is a separate file system
  */
 record SmallDisk(Path root, boolean isWhole) implements AutoCloseable {
 
@@ -26,14 +23,18 @@ record SmallDisk(Path root, boolean isWhole) implements AutoCloseable {
   private static final int BLOCK_BYTES = 64 * 1024;
   private static final int MOST_LEFT_BYTES = 4 * 1024 * 1024;
 
-  /** An empty disk in the directory, which must exist. */
+  /**
+   * Creates an empty disk in the given directory, which must exist.
+   */
   static SmallDisk create(Path root) throws IOException {
     boolean mounted =
         isSuccess("mount", "-t", "tmpfs", "-o", "size=" + SIZE_MB + "m", "tmpfs", root.toString());
     return new SmallDisk(root, mounted);
   }
 
-  /** Leaves at most a few megabytes, often nothing. */
+  /**
+   * Fills the disk, leaving at most a few megabytes and often no space at all.
+   */
   void fill(Random random) throws IOException {
     if (!isWhole) {
       for (Path database : databases()) {
@@ -49,7 +50,7 @@ record SmallDisk(Path root, boolean isWhole) implements AutoCloseable {
         filler.write(block);
       }
     } catch (IOException e) {
-      // What a failed flush leaves is deleted again, so there may be room by now.
+      // The files of a failed flush are deleted again, so there may be free space by this time.
       if (!String.valueOf(e.getMessage()).contains("No space left")) {
         throw e;
       }

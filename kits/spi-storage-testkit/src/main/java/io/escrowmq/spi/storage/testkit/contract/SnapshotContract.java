@@ -35,9 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A snapshot of a store that is written to is the state of one moment: what was acknowledged before
- * is there, what begins after is not, and no batch is there by half. It opens as a store of the
- * same engine, and can be copied into any other.
+ * Verifies that a snapshot of a store under write load is a point-in-time state: it contains all batches acknowledged before it, none that started after it, and no partial batch. A snapshot opens as a store of the same engine, and can be copied into any other engine.
  */
 public abstract class SnapshotContract extends StorageContract {
 
@@ -45,7 +43,9 @@ public abstract class SnapshotContract extends StorageContract {
   private static final int BATCHES_BEFORE = 20;
   private static final int MOST_BATCHES = 5_000;
 
-  /** Batches after which a writer decides about what it held. */
+  /**
+   * The number of batches after which a writer decides a hold.
+   */
   private static final int HELD_BATCHES = 2;
 
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -154,7 +154,9 @@ public abstract class SnapshotContract extends StorageContract {
     assertThat(taken[0].maintenance().verify().records()).isPositive();
   }
 
-  /** Batch by batch: two messages, a hold, a decision about an earlier one, and the count. */
+  /**
+   * Writes batches that each contain two messages, a hold, a decision about an earlier hold, and the batch count.
+   */
   private void write(int writer, CountDownLatch busy, AtomicBoolean done) {
     for (int batch = 0; batch < MOST_BATCHES && !done.get(); batch++) {
       String text = writer + "." + batch;
@@ -233,7 +235,9 @@ public abstract class SnapshotContract extends StorageContract {
     }
   }
 
-  /** A store made from a snapshot, in which nothing of {@code afterTheMoment} must be seen. */
+  /**
+   * Returns a store restored from a snapshot, which must not contain any change made by {@code afterTheMoment}.
+   */
   private Storage restore(String name, Runnable afterTheMoment) {
     return switch (storage().snapshots().orElseThrow()) {
       case Snapshots.OfFiles files -> opened(files, name, afterTheMoment);
@@ -253,7 +257,7 @@ public abstract class SnapshotContract extends StorageContract {
       assertThat(links).allSatisfy(link -> assertThat(link).startsWith(snapshot).exists());
       StoreImage.copyTree(snapshot, Files.createDirectories(scratch(name)));
     } catch (IOException e) {
-      throw new AssertionError("no snapshot in " + snapshot, e);
+      throw new AssertionError("cannot restore the snapshot in " + snapshot, e);
     }
     return fixtureIn(name).open();
   }

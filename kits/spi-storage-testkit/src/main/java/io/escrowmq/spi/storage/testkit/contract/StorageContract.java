@@ -46,8 +46,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What all suites share: an open store in a fresh directory, and short words for writing and
- * reading. An engine extends each suite and says which engine it is.
+ * The base class of all suites. It provides an open store in a fresh directory, and shorthand methods for writing and reading. To test an engine, extend each suite and specify the engine.
  */
 public abstract class StorageContract {
 
@@ -57,7 +56,9 @@ public abstract class StorageContract {
   protected static final QueueId ORDERS_1 = new QueueId("orders", 1);
   protected static final QueueId PAYMENTS = new QueueId("payments", 0);
 
-  /** A table that no engine uses by itself. */
+  /**
+   * A table that no engine uses internally.
+   */
   protected static final String TABLE = "kit-table";
 
   private static final long PATIENCE_SECONDS = 60;
@@ -75,12 +76,11 @@ public abstract class StorageContract {
   private StorageFixture fixture = new StorageFixture(new NoEngine(), Path.of("."));
 
   /**
-   * The engine that must satisfy the contract. A suite that stands alone names it; one inside of
-   * {@link EngineSuites} has it from there.
+   * Returns the engine that must satisfy the contract. A standalone suite overrides this method. A suite nested in {@link EngineSuites} obtains the engine from there.
    */
   protected EngineUnderTest engine() {
     if (around == null) {
-      throw new IllegalStateException(getClass() + " does not say which engine it is about");
+      throw new IllegalStateException(getClass() + " does not specify an engine: override engine(), or nest the suite in a subclass of" + " EngineSuites");
     }
     return around.engine();
   }
@@ -108,7 +108,9 @@ public abstract class StorageContract {
     return fixture.time();
   }
 
-  /** A directory that the engine does not know, removed after the test. */
+  /**
+   * Returns a directory outside the store, which is deleted after the test.
+   */
   protected final Path scratch(String name) {
     return directory.resolve(name);
   }
@@ -118,12 +120,16 @@ public abstract class StorageContract {
     return await(begin(mutations));
   }
 
-  /** Writes a batch, for whoever does not wait for its receipt yet. */
+  /**
+   * Writes a batch without waiting for its receipt.
+   */
   protected final CompletableFuture<WriteReceipt> begin(Mutation... mutations) {
     return storage().write(WriteBatch.of(mutations)).toCompletableFuture();
   }
 
-  /** Writes a batch that must be applied; the outcome of its first mutation. */
+  /**
+   * Writes a batch that must be applied, and returns the outcome of its first mutation.
+   */
   protected final Outcome apply(Mutation... mutations) {
     WriteReceipt receipt = write(mutations);
     assertThat(receipt.applied()).as("applied: %s", receipt).isTrue();
@@ -139,24 +145,32 @@ public abstract class StorageContract {
     return IntStream.range(0, count).mapToObj(i -> append(ORDERS, "m" + i)).toList();
   }
 
-  /** Appends messages with so large bodies. */
+  /**
+   * Appends messages with bodies of the given size.
+   */
   final void appendSized(QueueId queue, int count, int bodyBytes) {
     for (int i = 0; i < count; i++) {
       apply(new Mutation.Append(queue, SampleMessages.sized(queue, bodyBytes)));
     }
   }
 
-  /** The mutation of {@link #append}. */
+  /**
+   * Returns the mutation that {@link #append} writes.
+   */
   protected static Mutation.Append appendOf(QueueId queue, String text) {
     return new Mutation.Append(queue, SampleMessages.message(queue, text));
   }
 
-  /** Holds one message as a transaction that is asked about after a minute. */
+  /**
+   * Holds one message as a transaction whose check-back is due after one minute.
+   */
   protected final Outcome hold(HoldId id, QueueId queue, String text) {
     return apply(holdOf(id, queue, text));
   }
 
-  /** The mutation of {@link #hold}. */
+  /**
+   * Returns the mutation that {@link #hold} writes.
+   */
   protected final Mutation.Hold holdOf(HoldId id, QueueId queue, String text) {
     return new Mutation.Hold(
         id,
@@ -171,17 +185,23 @@ public abstract class StorageContract {
     apply(putOf(key, value));
   }
 
-  /** The mutation of {@link #put}. */
+  /**
+   * Returns the mutation that {@link #put} writes.
+   */
   protected static Mutation.Put putOf(String key, String value) {
     return new Mutation.Put(TABLE, Bytes.utf8(key), Bytes.utf8(value));
   }
 
-  /** Everything readable in the queue, checked for density and stamps. */
+  /**
+   * Returns all readable messages of the queue, and verifies their queue id and that their offsets have no gaps.
+   */
   protected final List<Message> readAll(QueueId queue) {
     return readAll(storage(), queue);
   }
 
-  /** The bodies of {@link #readAll(QueueId)}. */
+  /**
+   * Returns the bodies of the messages of {@link #readAll(QueueId)}.
+   */
   protected final List<String> texts(QueueId queue) {
     return texts(readAll(queue));
   }
@@ -190,17 +210,23 @@ public abstract class StorageContract {
     return messages.stream().map(SampleMessages::textOf).toList();
   }
 
-  /** The body of the message at an address. */
+  /**
+   * Returns the body of the message at the given position.
+   */
   final Optional<String> textAt(long position) {
     return storage().log().at(position).map(SampleMessages::textOf);
   }
 
-  /** A look-up at any time, of which a small answer is complete. */
+  /**
+   * Returns a query without a time range, whose limit is large enough for a small result to be complete.
+   */
   static Query query(String topic, Field field, String value) {
     return new Query(topic, field, value, 0, Long.MAX_VALUE, 1_000, Optional.empty());
   }
 
-  /** Everything of a list that is read in pages, each beginning after the last entry. */
+  /**
+   * Reads a list page by page, each page starting after the last entry of the previous one, and returns all entries.
+   */
   static <T> List<T> inPages(int limit, Function<Optional<T>, List<T>> pages) {
     List<T> all = new ArrayList<>();
     List<T> page = pages.apply(Optional.empty());
@@ -212,7 +238,9 @@ public abstract class StorageContract {
     return all;
   }
 
-  /** An empty store without files, by the same clock. */
+  /**
+   * Returns an empty in-memory store that uses the same clock.
+   */
   final InMemoryStorage model(UnaryOperator<StorageSettings> overrides) {
     StorageSettings settings = StorageSettings.defaults(scratch("the model has no files"));
     return InMemoryStorage.openInline(
@@ -227,12 +255,16 @@ public abstract class StorageContract {
     return entries.stream().map(HoldEntry::id).toList();
   }
 
-  /** A hold id from a small number. */
+  /**
+   * Returns a hold id derived from a small number.
+   */
   protected static HoldId id(long number) {
     return new HoldId(number * 0x9E3779B97F4A7C15L, number);
   }
 
-  /** Everything readable in the queue of a store, checked for density and stamps. */
+  /**
+   * Returns all readable messages of a queue in the given store, and verifies their queue id and that their offsets have no gaps.
+   */
   static List<Message> readAll(Storage storage, QueueId queue) {
     QueueBounds bounds = storage.log().bounds(queue);
     List<Message> all = new ArrayList<>();
@@ -252,7 +284,9 @@ public abstract class StorageContract {
     return all;
   }
 
-  /** The result, or the failure as the store meant it. */
+  /**
+   * Waits for the stage and returns its result, or throws the store's original exception.
+   */
   protected static <T> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -260,16 +294,18 @@ public abstract class StorageContract {
       if (e.getCause() instanceof RuntimeException cause) {
         throw cause;
       }
-      throw new AssertionError("a store fails with unchecked exceptions only", e.getCause());
+      throw new AssertionError("a store must fail with unchecked exceptions only", e.getCause());
     } catch (TimeoutException e) {
-      throw new AssertionError("no answer within " + PATIENCE_SECONDS + " s", e);
+      throw new AssertionError("the store did not respond within " + PATIENCE_SECONDS + " s", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted while waiting for the store", e);
     }
   }
 
-  /** Stands in until the first test opens the real fixture. */
+  /**
+   * A placeholder until the first test opens the real fixture.
+   */
   private record NoEngine() implements EngineUnderTest {
     @Override
     public io.escrowmq.spi.storage.StorageProvider provider() {

@@ -19,10 +19,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The files of a store at one moment, as a crash would find them: copied while the engine is idle.
- *
- * @param directory where the copy is
- * @param logs content of each log file by its path below the directory
+ * A copy of the files of a store as a crash would leave them, taken while the engine is idle.
+ * @param directory the directory of the copy
+ * @param logs the content of each log file, by its path relative to the directory
  */
 record StoreImage(Path directory, Map<Path, byte[]> logs) {
 
@@ -36,14 +35,18 @@ record StoreImage(Path directory, Map<Path, byte[]> logs) {
     return new StoreImage(copy, logs);
   }
 
-  /** A fresh copy of this image, to be damaged and opened. */
+  /**
+   * Creates a fresh copy of this image, which a test can corrupt and open.
+   */
   Path restoreTo(Path target) throws IOException {
     deleteTree(target);
     copyTree(directory, target);
     return target;
   }
 
-  /** The bytes that a later image has and this one has not: what was written in between. */
+  /**
+   * Returns the bytes that were written between this image and a later one.
+   */
   Change changeTo(StoreImage later) {
     List<Change> changes = new ArrayList<>();
     later.logs.forEach((name, now) -> {
@@ -51,12 +54,12 @@ record StoreImage(Path directory, Map<Path, byte[]> logs) {
       change(name, was, now).ifPresent(changes::add);
     });
     if (changes.size() > 1) {
-      // A file that was prepared meanwhile holds no record yet.
+      // A file that was preallocated in the meantime holds no record yet.
       changes.removeIf(change -> !logs.containsKey(change.file()));
     }
     if (changes.size() != 1) {
       throw new AssertionError(
-          "one record is expected in one log file, but these changed: " + changes);
+          "expected one record in one log file, but found these changes: " + changes);
     }
     return changes.getFirst();
   }
@@ -87,7 +90,9 @@ record StoreImage(Path directory, Map<Path, byte[]> logs) {
     }
   }
 
-  /** Copies a directory with everything in it, but what its owner deletes meanwhile. */
+  /**
+   * Copies a directory recursively, skipping files that are deleted concurrently.
+   */
   static void copyTree(Path from, Path to) throws IOException {
     Files.walkFileTree(
         from,
@@ -122,7 +127,9 @@ record StoreImage(Path directory, Map<Path, byte[]> logs) {
         });
   }
 
-  /** Bytes of a log file from a place on; its path is below the store's directory. */
+  /**
+   * A range of bytes in a log file. The path is relative to the store's directory.
+   */
   record Change(Path file, int from, Bytes content) {
 
     int length() {

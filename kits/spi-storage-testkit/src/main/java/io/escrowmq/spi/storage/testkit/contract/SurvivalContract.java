@@ -9,8 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the engine says its writes survive. That it is true is shown elsewhere: kills of the server
- * by {@link CrashContract}, power cuts by {@code PowerCutContract}.
+ * Verifies the consistency of an engine's declaration of the failures that its writes survive. Other suites verify that the declaration is true: {@link CrashContract} for kills of the server, and {@code PowerCutContract} for power cuts.
  */
 public abstract class SurvivalContract extends StorageContract {
 
@@ -50,7 +49,9 @@ public abstract class SurvivalContract extends StorageContract {
     }
   }
 
-  /** The kit runs on one machine: only an engine with replicas can outlive it. */
+  /**
+   * The kit runs on one machine, and only an engine with replicas can survive the loss of that machine.
+   */
   @Test
   void nothingIsClaimedThatNoSuiteProves() {
     if (!storage().capabilities().contains(Capability.REPLICATION)) {

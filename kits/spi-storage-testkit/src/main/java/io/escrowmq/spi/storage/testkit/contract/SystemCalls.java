@@ -13,19 +13,27 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/** The few calls of Linux that a power cut needs and Java does not have. Thread-safe. */
+/**
+ * The Linux system calls that a power cut needs and that Java does not offer. Thread-safe.
+ */
 @SuppressWarnings("restricted")
 final class SystemCalls {
 
   private static final int O_RDONLY = 0;
 
-  /** {@code EXT4_IOC_SHUTDOWN}: the file system stops at once, as after a loss of its device. */
+  /**
+   * {@code EXT4_IOC_SHUTDOWN}: stops the file system immediately, as if its device were lost.
+   */
   private static final long SHUTDOWN = 0x8004587DL;
 
-  /** Nothing of the journal is flushed any more. */
+  /**
+   * The journal is not flushed.
+   */
   private static final int NO_LOG_FLUSH = 2;
 
-  /** {@code SYNC_FILE_RANGE_WRITE}: begins to write dirty pages, and does not wait for them. */
+  /**
+   * {@code SYNC_FILE_RANGE_WRITE}: starts writing dirty pages without waiting for completion.
+   */
   private static final int WRITE_OUT = 2;
 
   private static final MethodHandle OPEN = handle("open", ValueLayout.ADDRESS, JAVA_INT);
@@ -43,8 +51,7 @@ final class SystemCalls {
   private SystemCalls() {}
 
   /**
-   * Stops the ext4 file system for good: from now on every write and every sync fails, and nothing
-   * that was not on its device will get there.
+   * Shuts down the ext4 file system. All further writes and syncs fail, and data that has not reached the device is lost.
    */
   static void shutDown(Path anyFile) throws IOException {
     withFile(
@@ -57,12 +64,16 @@ final class SystemCalls {
         });
   }
 
-  /** Lets the kernel write a part of the file out, as it may do at any time by itself. */
+  /**
+   * Makes the kernel write back a range of the file, as the kernel may do at any time.
+   */
   static void writeOut(Path file, long offset, long bytes) throws IOException {
     withFile(file, open -> (int) SYNC_FILE_RANGE.invokeExact(open, offset, bytes, WRITE_OUT));
   }
 
-  /** Syncs the whole file system, as the kernel does now and then by itself. */
+  /**
+   * Syncs the whole file system, as the kernel does periodically.
+   */
   static void syncFileSystem(Path anyFile) throws IOException {
     withFile(anyFile, file -> (int) SYNCFS.invokeExact(file));
   }
@@ -87,11 +98,13 @@ final class SystemCalls {
     } catch (IOException | RuntimeException | Error e) {
       throw e;
     } catch (Throwable e) {
-      throw new AssertionError("a system call cannot throw this", e);
+      throw new AssertionError("unexpected exception from a system call", e);
     }
   }
 
-  /** A function that answers with an int. */
+  /**
+   * Returns a handle for a native function that returns an int.
+   */
   private static MethodHandle handle(String name, MemoryLayout... arguments) {
     return Linker.nativeLinker()
         .downcallHandle(address(name), FunctionDescriptor.of(JAVA_INT, arguments));

@@ -17,7 +17,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tables: ordered byte strings with versions that never repeat. */
+/**
+ * Verifies tables: ordered byte strings with versions that never repeat.
+ */
 public abstract class TableContract extends StorageContract {
 
   @Test

@@ -21,9 +21,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Numbered batches whose every part can be recognised: an append to each of two queues, a row and a
- * hold. A damaged store is asked for each part; it may have it, say that it is corrupt, or not have
- * it, but never something else.
+ * Numbered batches in which every part can be identified: an append to each of two queues, a row and a hold. Each part is read from a damaged store. The store may return the part, report it as corrupt, or not have it, but must never return different data.
  */
 final class TornRecords {
 
@@ -35,7 +33,9 @@ final class TornRecords {
 
   private TornRecords() {}
 
-  /** What the parts of all batches answered. */
+  /**
+   * The batch numbers, grouped by the result of reading their parts.
+   */
   record Findings(Set<Integer> whole, Set<Integer> missing, Set<Integer> corrupt) {}
 
   static WriteBatch batch(int number) {
@@ -47,7 +47,9 @@ final class TornRecords {
             holdId(number), FIRST, message(FIRST, number), HoldKind.DELAY, number, Bytes.EMPTY));
   }
 
-  /** Asks for the batches 0 to count - 1. */
+  /**
+   * Reads the batches 0 to count - 1.
+   */
   static Findings inspect(Storage storage, int count) {
     Findings findings = new Findings(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
     for (int number = 0; number < count; number++) {

@@ -19,11 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damaged log files of an engine that owns files. A record that was being written when the power
- * went is cut silently, whatever is left of it. Damage to anything acknowledged gives {@link
- * StorageException.Corrupt} (from opening, reading or verification) or does not matter: never wrong
- * data, and never a silent gap. {@code escrowmq.torn.samples} positions are tried per kind of
- * damage, 25 by default; with {@code -Descrowmq.campaign=true} every position is, and every bit.
+ * Verifies how an engine that manages its own files handles damaged log files. A record that was being written at a power loss is truncated silently, whatever remains of it. Damage to acknowledged data either causes {@link StorageException.Corrupt} (on opening, reading or verification) or has no effect: it never yields wrong data or a silent gap. {@code escrowmq.torn.samples} sets the number of positions tried for each kind of damage (25 by default). With {@code -Descrowmq.campaign=true}, every position and every bit is tried.
  */
 public abstract class TornWriteContract extends StorageContract {
 
@@ -35,7 +31,9 @@ public abstract class TornWriteContract extends StorageContract {
   private final Random random = new Random(Seeds.seed("TornWriteContract"));
   private int images;
 
-  /** How many batches were acknowledged, and which of them look like a torn tail once damaged. */
+  /**
+   * The number of acknowledged batches, and the batches that look like a torn tail once they are damaged.
+   */
   private record Expectation(int count, List<Integer> mayBeLost) {}
 
   @Test
@@ -115,11 +113,17 @@ public abstract class TornWriteContract extends StorageContract {
     }
   }
 
-  /** How the rest of a half-written record looks. */
+  /**
+   * The content of the unwritten remainder of a partially written record.
+   */
   private enum Tail {
-    /** As it was before, for example preallocated zeros. */
+    /**
+     * The previous content, for example preallocated zeros.
+     */
     UNCHANGED,
-    /** Whatever the device left there. */
+    /**
+     * Arbitrary bytes left by the device.
+     */
     GARBAGE,
     /** The file ends. */
     ENDS;
@@ -175,7 +179,9 @@ public abstract class TornWriteContract extends StorageContract {
     }
   }
 
-  /** Right, or corrupt; a gap only where an engine need not know that there was something. */
+  /**
+   * Verifies that the store returns correct data or reports corruption. A gap is allowed only where an engine cannot be expected to detect that a record existed.
+   */
   private void openDamaged(Path damaged, String what, Expectation expected) {
     try (StorageFixture reopened = new StorageFixture(engine(), damaged)) {
       Storage storage = openUnlessCorrupt(reopened);

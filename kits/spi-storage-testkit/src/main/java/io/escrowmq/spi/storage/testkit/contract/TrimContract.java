@@ -8,7 +8,9 @@ import io.escrowmq.spi.storage.QueueBounds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Trimming a queue: what lies below the new minimum is unreadable, the rest stays where it was. */
+/**
+ * Verifies trimming: messages below the new minimum offset are unreadable, and the others keep their offsets and positions.
+ */
 public abstract class TrimContract extends StorageContract {
 
   @Test

@@ -3,8 +3,7 @@ package io.escrowmq.spi.storage.testkit.contract;
 import org.junit.jupiter.api.Nested;
 
 /**
- * Every suite of the kit, for one engine: extend it, and name the engine. A suite that is added
- * here is at once a duty of all engines.
+ * Runs every suite of the kit for one engine. Extend this class and specify the engine. A suite that is added here immediately applies to all engines.
  */
 public abstract class WholeContract extends EngineSuites {
 

@@ -11,9 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * What caches do by themselves at times that nobody knows, only more often: parts of files go to
- * the disk although nobody asked, and parts of the disk's cache to the medium, in any order; now
- * and then everything. A store that relies on an order must have asked for it.
+ * Simulates the background writeback of caches, at a higher frequency. It writes random ranges of files to the disk and random ranges of the disk's cache to the medium, in any order, and occasionally syncs everything. A store that relies on a write order must therefore enforce it with syncs.
  */
 final class Writeback implements AutoCloseable {
 
@@ -37,7 +35,7 @@ final class Writeback implements AutoCloseable {
         try {
           step();
         } catch (IOException e) {
-          // A file that was just deleted; or the power is cut, and the end is near.
+          // The file was just deleted, or the power is cut and this thread is about to be stopped.
         }
       }
     } catch (InterruptedException e) {
@@ -73,7 +71,9 @@ final class Writeback implements AutoCloseable {
     SystemCalls.writeOut(file, from, 1 + random.nextLong(PIECE_BYTES));
   }
 
-  /** Stops; after a cut or before. */
+  /**
+   * Stops the thread. May be called before or after a cut.
+   */
   @Override
   public void close() {
     end.countDown();
